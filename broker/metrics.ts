@@ -173,6 +173,9 @@ export const brokerMetrics = {
     'Free space of the disk with the store; if there are several, of the fullest.',
   ),
   gantry_disk_refuse_ratio: gauge('The used share of that disk above which sends are refused.'),
+  gantry_disk_full_in_seconds: gauge(
+    'Time until a master refuses sends, if all goes on as in the last 15 minutes. `+Inf` if its disk stays level; absent while unknown.',
+  ),
   gantry_retention_blocked: gauge(
     'Is 1 for whoever would keep the oldest file of the log if the disk were full. `holder` is `group`, `topic`, `retention time`, or a part of the broker, such as `timed messages`.',
     ['holder', 'consumer_group', 'topic'],

@@ -68,7 +68,7 @@ export { findUnsupportedParts, hasRocketmqCrashed } from './recovery/unsupported
 export { REPAIR_MS_MAX, type RecordSource, type WantedRecord } from './repair/log-repair.ts';
 export type { StoreDisk, StoreDisks } from './retention/disk-guard.ts';
 export type { RetentionHold } from './retention/holds.ts';
-export type { Blocker, OldestFile, RemovalProposal } from './retention/retention.ts';
+export type { Blocker, OldestFile, Outlook, RemovalProposal } from './retention/retention.ts';
 export type {
   AppendStore,
   DeliveryStore,

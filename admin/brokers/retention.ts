@@ -15,6 +15,10 @@ export interface RetentionFacts {
   readonly usedRatio?: number;
   /** The used share of that disk above which sends are refused. */
   readonly refuseRatio: number;
+  /** The size of that disk. */
+  readonly totalBytes?: number;
+  /** When sends will be refused (infinite: never), and how fast room is lost. Absent if unknown. */
+  readonly forecast?: { readonly fullInMs: number; readonly bytesPerSecond: number };
   /** Who keeps the oldest file of the log, in words. It may name a group and a topic. */
   readonly blocker?: string;
   /** The latest removals of unread messages, newest first. */
@@ -25,7 +29,12 @@ export function retentionFactsOf(info: ReadonlyMap<string, string> | undefined):
   const blocker = info?.get('retentionBlockedBy');
   const removed = info?.get(REMOVED_UNREAD_KEY);
   const used = info?.get('diskFillRatio');
+  const total = info?.get('diskTotalBytes');
+  const fullIn = info?.get('diskFullInSeconds');
+  const bytesPerSecond = Number(info?.get('diskFillBytesPerSecond') ?? 0);
   return {
+    ...(total && { totalBytes: Number(total) }),
+    ...(fullIn && { forecast: { fullInMs: Number(fullIn) * 1000, bytesPerSecond } }),
     ...(used && { usedRatio: Number(used) }),
     refuseRatio: Number(info?.get('diskRefuseRatio') ?? USUAL_REFUSE_RATIO),
     ...(blocker && { blocker }),

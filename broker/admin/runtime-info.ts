@@ -4,6 +4,7 @@
  */
 import type { StoreDisks } from '../../store/mod.ts';
 import type { DeliveryCounts } from '../clients/delivery-counts.ts';
+import type { Forecast } from '../retention/forecast.ts';
 import type { SendCounts } from '../storing/send-counts.ts';
 import type { Statistics } from './statistics.ts';
 
@@ -59,6 +60,7 @@ export interface RuntimeFacts {
   readonly disks: StoreDisks;
   /** When the fullest disk refuses sends, and who would keep the oldest file of the log then. */
   readonly room: { readonly refuseRatio: number; readonly blockedBy: string | undefined };
+  readonly forecast?: Forecast | undefined;
   /** Runtime info about backups, and about tiered storage and encryption keys if they are used. */
   readonly backups?: Readonly<Record<string, string>> | undefined;
   /** Runtime info for the other brokers of this broker's group, if the group has elections. */
@@ -213,12 +215,17 @@ function storage({ log, disks, nowMs }: RuntimeFacts) {
   };
 }
 
-function room({ disks, room: { blockedBy, refuseRatio } }: RuntimeFacts) {
+function room({ disks, forecast, room: { blockedBy, refuseRatio } }: RuntimeFacts) {
   const { freeBytes, totalBytes } = disks.fullest;
   return {
     diskFillRatio: (totalBytes === 0 ? 1 : 1 - freeBytes / totalBytes).toFixed(4),
     diskRefuseRatio: refuseRatio.toFixed(4),
+    diskTotalBytes: String(totalBytes),
     ...(blockedBy !== undefined && { retentionBlockedBy: blockedBy }),
+    ...(forecast !== undefined && {
+      diskFullInSeconds: String(Math.round(forecast.fullInMs / 1000)),
+      diskFillBytesPerSecond: String(Math.round(forecast.bytesPerMs * 1000)),
+    }),
   };
 }
 

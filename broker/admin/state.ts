@@ -17,7 +17,7 @@ import type { RuntimeFacts } from './runtime-info.ts';
 export interface StateParts
   extends Pick<
     RuntimeFacts,
-    'bootMs' | 'version' | 'sent' | 'delivered' | 'statistics' | 'backups' | 'group'
+    'bootMs' | 'version' | 'sent' | 'delivered' | 'statistics' | 'backups' | 'group' | 'forecast'
   > {
   readonly clock: Clock;
   readonly config: BrokerConfig;
@@ -77,6 +77,7 @@ export function brokerState(parts: StateParts): RuntimeFacts {
     pop: parts.pop,
     disks: store.disks,
     room: { refuseRatio: store.refuseRatio, blockedBy: store.retention.blocker?.text },
+    forecast: parts.forecast,
     timed: {
       ...(parts.timers?.facts() ?? { notOnWheel: 0, lateMs: 0 }),
       waiting: parts.timerCounts.waiting,

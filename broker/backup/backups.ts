@@ -83,6 +83,7 @@ export function createBackups(
     name: 'the next backup',
     neededFrom: () => backups.neededFrom(),
     release: () => backups.hurry(),
+    stuckFrom: () => (backups.failure === undefined ? Infinity : backups.neededFrom()),
   });
   observeBackups(metrics, runtime.clock, backups);
   return backups;

@@ -124,6 +124,7 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
       journal,
       clients,
       delivered,
+      diskTrend: core.diskTrend,
       lostOffsets: core.lostOffsets,
       nameServers: core.nameServers,
       otherBrokers,

@@ -28,6 +28,7 @@ import { sizesOf } from '../monitoring/message-sizes.ts';
 import { timeSends } from '../monitoring/request-times.ts';
 import { LostOffsets } from '../offsets/lost-offsets.ts';
 import type { MembershipPorts, Replication } from '../replication/replication.ts';
+import type { DiskTrend } from '../retention/disk-trend.ts';
 import { Removals } from '../retention/removals.ts';
 import { Review } from '../retention/review.ts';
 import { Admission } from '../storing/admission.ts';
@@ -83,6 +84,7 @@ export interface Core {
   readonly logTables: LogTables;
   readonly journal: MetadataJournal;
   readonly clients: ClientParts & { readonly canaries: Canaries };
+  readonly diskTrend: DiskTrend;
   readonly lostOffsets: LostOffsets;
   readonly delivered: DeliveryCounts;
   readonly nameServers: NameServerList;
@@ -145,6 +147,7 @@ export function createCore(base: Base, ports: CorePorts): Core {
     logTables,
     journal,
     clients,
+    diskTrend: review.trend,
     lostOffsets: createLostOffsets(base, tables, clients, replication),
     delivered: new DeliveryCounts(intake.spans),
     nameServers,

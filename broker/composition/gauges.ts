@@ -42,7 +42,7 @@ export function observe(parts: BrokerParts, server: RemotingServer): void {
   observeReplication(metrics, group.replication);
   observeSite(metrics, group.site);
   observeLosses(metrics, parts.tables.losses);
-  observeBlocker(metrics, parts.store);
+  observeBlocker(metrics, parts.store, parts.diskTrend);
   const { pop, timers } = parts.delivery;
   observePop(pop);
   observeTransactions(metrics, parts.runtime.clock, parts.delivery.transactions);

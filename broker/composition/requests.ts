@@ -389,6 +389,7 @@ function stateOf(parts: BrokerParts): RuntimeFacts {
     intake,
     transactions,
     pop,
+    forecast: parts.diskTrend.findForecast(),
     backups: {
       ...(parts.backups && backupInfo(parts.backups)),
       ...(parts.restored && { restoreOtherGroups: parts.restored.otherGroups.join(';') }),

@@ -5,7 +5,12 @@
  * Every broker of a group does this, because a replica may need room itself or become the master.
  */
 import { DiskError, endOfTurn, inParts, type Runtime } from '../../runtime/mod.ts';
-import { type RemovalProposal, type RetentionStore, StoreError } from '../../store/mod.ts';
+import {
+  type OldestFile,
+  type RemovalProposal,
+  type RetentionStore,
+  StoreError,
+} from '../../store/mod.ts';
 import { type Consumers, topicsOfMembers } from '../clients/consumers.ts';
 import type { BrokerConfig } from '../config.ts';
 import { isTiering } from '../options/tier.ts';
@@ -18,6 +23,7 @@ import {
   listReaders,
   measureBacklog,
 } from './backlogs.ts';
+import { DiskTrend } from './disk-trend.ts';
 import { LaggingGroups } from './lagging-groups.ts';
 import { addUp, type LightBacklogParts, LightBacklogs } from './light-backlogs.ts';
 import type { Losses } from './losses.ts';
@@ -54,6 +60,7 @@ interface Request {
 }
 
 export class Review {
+  readonly trend: DiskTrend;
   readonly #parts: ReviewParts;
   readonly #lagging: LaggingGroups;
   /** The groups that kept the oldest file at the last survey, while the disk needed the room. */
@@ -64,6 +71,7 @@ export class Review {
 
   constructor(parts: ReviewParts) {
     this.#parts = parts;
+    this.trend = new DiskTrend(parts.runtime.clock, parts.store, parts.role);
     this.#lagging = new LaggingGroups(parts.runtime, `${parts.config.storePathRootDir}/config`);
   }
 
@@ -119,25 +127,41 @@ export class Review {
       retention.blocker = undefined;
       retention.release(undefined);
       use(NOTHING);
-      return;
+    } else {
+      const situation: Situation = {
+        proposal,
+        oldest,
+        backlogs,
+        range,
+        fileStarts: store.rawLog.fileStarts,
+        earlyRemoval: this.#earlyRemoval,
+        isAbandoned: (backlog) => this.#isAbandoned(backlog, oldest.end),
+        isLeading,
+        areNamesPublic: !config.authorizationEnabled,
+      };
+      this.#blocking =
+        proposal.urge === 'disk' ? backlogs.filter(({ from }) => from < oldest.end) : [];
+      retention.blocker = findBlocker(situation);
+      retention.release(shouldRelease(situation) ? oldest : undefined);
+      use(judge(situation));
     }
-    const { cleanFileForciblyEnable: choice } = config;
-    const situation: Situation = {
-      proposal,
-      oldest,
-      backlogs,
-      range,
-      fileStarts: store.rawLog.fileStarts,
-      earlyRemoval: retention.isShared ? 'tenants' : choice,
-      isAbandoned: (backlog) => this.#isAbandoned(backlog, oldest.end),
-      isLeading,
-      areNamesPublic: !config.authorizationEnabled,
-    };
-    this.#blocking =
-      proposal.urge === 'disk' ? backlogs.filter(({ from }) => from < oldest.end) : [];
-    retention.blocker = findBlocker(situation);
-    retention.release(shouldRelease(situation) ? oldest : undefined);
-    use(judge(situation));
+    await this.#noteTrend(backlogs, oldest);
+  }
+
+  get #earlyRemoval(): Situation['earlyRemoval'] {
+    const { config, store } = this.#parts;
+    return store.retention.isShared ? 'tenants' : config.cleanFileForciblyEnable;
+  }
+
+  /** Without an old file, the survey has left out the readers. */
+  #noteTrend(backlogs: readonly Backlog[], oldest: OldestFile | undefined): Promise<void> {
+    const waitedFrom =
+      oldest &&
+      backlogs
+        .filter((backlog) => !this.#isAbandoned(backlog, oldest.end))
+        .reduce((first, { from }) => Math.min(first, from), Number.POSITIVE_INFINITY);
+    const isHeld = (oldest?.holds.length ?? 0) > 0;
+    return this.trend.note({ waitedFrom, isHeld, earlyRemoval: this.#earlyRemoval });
   }
 
   /** If a removal is proposed or near, finds the other readers of the topics that it would touch. */

@@ -269,6 +269,7 @@ export class Tiering {
       name: 'tiered storage',
       neededFrom: () => check.findReleasedEnd(),
       release: () => check.noteFillingDisk(),
+      stuckFrom: () => catalog.findSettledEnd(),
     });
     this.#removalChecks = check.run(this.#stopping.signal);
   }

@@ -24,7 +24,12 @@ export function diskRecordings(selector: string): RecordingRule[] {
 }
 
 export function diskAlerts(selector: string): AlertRule[] {
-  return [...spaceAlerts(selector), ...removalAlerts(selector), ...writingAlerts(selector)];
+  return [
+    ...spaceAlerts(selector),
+    forecastAlert(selector),
+    ...removalAlerts(selector),
+    ...writingAlerts(selector),
+  ];
 }
 
 const spaceAlerts = (selector: string): AlertRule[] => [
@@ -82,6 +87,19 @@ const spaceAlerts = (selector: string): AlertRule[] => [
       'As for [GantryDiskAlmostFull](#gantrydiskalmostfull). Consumers still get their messages (with POP or gRPC, while the reserve lasts), and producers send to the other groups.',
   },
 ];
+
+/** A burst on an empty disk would give a short time too, so the disk must be half full. */
+const forecastAlert = (selector: string): AlertRule => ({
+  alert: 'GantryDiskFullSoon',
+  severity: 'critical',
+  expr: `max by (${POD}) (gantry_disk_full_in_seconds{${selector}}) < 6 * 3600 and gantry:disk_used:ratio{${selector}} > 0.5`,
+  for: '10m',
+  summary: '{{ $labels.pod }} will refuse sends in {{ $value | humanizeDuration }}.',
+  description:
+    'Its disk fills with messages that must stay, and the retention will not free it in time.',
+  action:
+    'Raise `storage.size`, or [let volumes grow by themselves](../guides/disk-space.md). With `storage.autoGrow`, the conditions `VolumesCanGrow` and `VolumesReady` say why they have not. If [GantryConsumerLag](#gantryconsumerlag) fires too, let that group catch up.',
+});
 
 const removalAlerts = (selector: string): AlertRule[] => [
   {

@@ -24,6 +24,8 @@ export interface RetentionHold {
    * then move on, for instance by writing its messages again.
    */
   readonly release?: ((end: number) => void) | undefined;
+  /** For forecasts: the offset that the hold would still need after `release`, if it can tell. */
+  readonly stuckFrom?: () => number;
 }
 
 export class Holds {
@@ -56,6 +58,11 @@ export class Holds {
   /** The log from this offset on does not count as free space, even if it has expired. */
   findBoundedStart(): number {
     return this.#findStart((hold) => hold.givesWay !== true && hold.isOpenEnded !== true);
+  }
+
+  /** The log from this offset on is known to stay, even after the holds were asked to move on. */
+  findStuckStart(): number {
+    return Math.min(...this.#all.map((hold) => hold.stuckFrom?.() ?? Number.POSITIVE_INFINITY));
   }
 
   #findStart(isChosen: (hold: RetentionHold) => boolean): number {

@@ -42,6 +42,7 @@ const HOUR_MS = 3_600_000;
 const SLICE_QUEUES = 8;
 const SLICE_DELAY_MS = 1;
 const FILES_MAX = 10;
+const ENDS_MAX = 32;
 const EARLY =
   'The disk fills up: the oldest file of the log is removed before its retention time has ended. To keep messages for that time, enlarge the disk';
 
@@ -72,6 +73,18 @@ export interface OldestFile {
   readonly hasExpired: boolean;
   /** The holds that keep the file even on a full disk. */
   readonly holds: readonly RetentionHold[];
+}
+
+export interface Outlook {
+  /** When the log before `end` expires, oldest first. The time is negative if it has expired. */
+  readonly expiries: readonly { readonly end: number; readonly inMs: number }[];
+  readonly fileBytes: number;
+  readonly retentionMs: number;
+  /** The log from this offset on has a longer retention time. */
+  readonly unexpiredFrom: number;
+  /** The log from this offset on is needed by a hold that cannot move on. */
+  readonly stuckFrom: number;
+  readonly needsRoom: boolean;
 }
 
 /** Who keeps the oldest file of the log, even on a full disk. */
@@ -181,6 +194,28 @@ export class Retention {
       hasExpired: this.#hasExpired(end) && end <= this.#holds.findUnexpiredStart(),
       holds: this.#holds.listFirm(end),
     }));
+  }
+
+  /** What keeps the log from now on. It reads the store times of at most `ENDS_MAX` files. */
+  lookAhead(): Outlook {
+    const { guard, log, repair } = this.#parts;
+    const { cutoffMs } = this;
+    const ends = log.segments.starts.slice(1).filter((end) => end < log.writtenEnd);
+    const step = Math.ceil(ends.length / ENDS_MAX);
+    const expiries = ends
+      .filter((_, index) => index % step === 0)
+      .flatMap((end) => {
+        const finishedMs = repair.log.storeTimeOf(end);
+        return finishedMs === undefined ? [] : [{ end, inMs: finishedMs - cutoffMs }];
+      });
+    return {
+      expiries,
+      fileBytes: log.segments.fileBytes,
+      retentionMs: this.options.reservedHours * HOUR_MS,
+      unexpiredFrom: this.#holds.findUnexpiredStart(),
+      stuckFrom: this.#holds.findStuckStart(),
+      needsRoom: guard.needsRoom,
+    };
   }
 
   /** Asks the holds of the oldest file to move on. Without a file, that request ends. */

@@ -129,6 +129,13 @@ export const clusterSituations = {
     const settings = ['cleanFileForciblyEnable=true'];
     return pass(await filled(0.86, { readCount: 1, settings }), 5);
   },
+  GantryDiskFullSoon: async () => {
+    const cluster = await filled(0.55);
+    await cluster.pass(20, async () => {
+      for (let count = 0; count < 10; count++) await cluster.send(Buffer.alloc(60_000));
+    });
+    return cluster.recording;
+  },
   GantryDiskFilling: async () => pass(await filled(0.82), 15),
   GantryDiskAlmostFull: async () => pass(await filled(0.895), 6),
   GantryDiskFull: async () => pass(await filled(0.93), 4),

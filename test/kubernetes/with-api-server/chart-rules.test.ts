@@ -136,6 +136,17 @@ const cases: Readonly<Record<AlertRule['alert'], Case>> = {
     firesAt: '12m',
     labels: { ...cluster, pod: broker.pod },
   },
+  GantryDiskFullSoon: {
+    // At first the disk stays level, and then it is too empty for the short time to count.
+    series: {
+      ...disk('40x14 60x14 40x30'),
+      [series('gantry_disk_full_in_seconds', broker)]: `${'Inf '.repeat(15)}7200x45`,
+    },
+    quietAt: '38m',
+    firesAt: '42m',
+    labels: broker,
+    value: '2h 0m 0s',
+  },
   GantryDiskFilling: {
     series: disk('50x9 18x60'),
     quietAt: '15m',

@@ -46,7 +46,7 @@ const leftOut = byForm({
     'broker/{failover/redirects,pulling/zone-reads}.test.ts',
     'broker/idempotence/duplicates.test.ts',
     'broker/{retention/removals,clients/held-memory,journal/{log-tables,repair-snapshots}}.test.ts',
-    'broker/{retention/pressure,waiting/waiting}.test.ts',
+    'broker/{retention/{forecast,pressure},waiting/waiting}.test.ts',
     'broker/limits/disk-shares.test.ts',
     'broker/offsets/{lag,lost-offsets,promotions}.test.ts',
     'broker/pop/many-queues.test.ts',
@@ -95,7 +95,7 @@ const leftOut = byForm({
     // `make test-kubernetes` runs these, except `add-ons`.
     'test/kubernetes/campaigns/{fifty-clusters,generated-specs,large-cluster,ledger}.test.ts',
     'test/kubernetes/campaigns/left-out-fields.test.ts',
-    'test/kubernetes/with-api-server/{add-ons,api-server,kubelet,prometheus}.test.ts',
+    'test/kubernetes/with-api-server/{add-ons,api-server,kubelet,prometheus,set-load}.test.ts',
     'test/kubernetes/with-api-server/{chart-install,crd-age,external,kubectl-plugin}.test.ts',
     'test/kubernetes/with-api-server/{api-versions,nameserver-change,older-crds,replication-rules}.test.ts',
     'test/kubernetes/with-api-server/brokerset-{pending,under-load}.test.ts',

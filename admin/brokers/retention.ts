@@ -29,16 +29,24 @@ export function retentionFactsOf(info: ReadonlyMap<string, string> | undefined):
   const blocker = info?.get('retentionBlockedBy');
   const removed = info?.get(REMOVED_UNREAD_KEY);
   const used = info?.get('diskFillRatio');
-  const total = info?.get('diskTotalBytes');
-  const fullIn = info?.get('diskFullInSeconds');
-  const bytesPerSecond = Number(info?.get('diskFillBytesPerSecond') ?? 0);
   return {
-    ...(total && { totalBytes: Number(total) }),
-    ...(fullIn && { forecast: { fullInMs: Number(fullIn) * 1000, bytesPerSecond } }),
+    ...(info && roomOf(info)),
     ...(used && { usedRatio: Number(used) }),
     refuseRatio: Number(info?.get('diskRefuseRatio') ?? USUAL_REFUSE_RATIO),
     ...(blocker && { blocker }),
     removals: removed === undefined ? [] : removedUnreadTable.decode(Buffer.from(removed)).entries,
+  };
+}
+
+function roomOf(
+  info: ReadonlyMap<string, string>,
+): Pick<RetentionFacts, 'forecast' | 'totalBytes'> {
+  const total = info.get('diskTotalBytes');
+  const fullIn = info.get('diskFullInSeconds');
+  const bytesPerSecond = Number(info.get('diskFillBytesPerSecond') ?? 0);
+  return {
+    ...(total && { totalBytes: Number(total) }),
+    ...(fullIn && { forecast: { fullInMs: Number(fullIn) * 1000, bytesPerSecond } }),
   };
 }
 

@@ -7,6 +7,7 @@ import { type DiskState, forecastOf, type Sample } from './forecast.ts';
 
 const BODY = Buffer.alloc(20_000, 'x');
 const HOUR_MS = 3_600_000;
+const ERROR_MAX = 0.15;
 const SETTINGS = [
   'fileReservedTime=1',
   'mappedFileSizeConsumeQueue=2000',
@@ -47,7 +48,9 @@ const KNOWN: Record<string, Traffic & { readonly fills: boolean }> = {
 
 test.each(Object.entries(KNOWN))('the forecast comes true with %s', (_, traffic) =>
   SmallDisk.run([...SETTINGS, ...(traffic.settings ?? [])], async (disk) => {
-    expect(Number.isFinite(await checkForecast(disk, traffic))).toBe(traffic.fills);
+    const { error, fills } = await checkForecast(disk, traffic);
+    expect(fills).toBe(traffic.fills);
+    expect(error).toBeLessThan(ERROR_MAX);
   }),
 );
 
@@ -60,22 +63,22 @@ test.each(Array.from({ length: runsOf(2) }, (_, index) => firstSeed + index))(
         const draw = (choices: readonly number[]): number =>
           choices[disk.world.runtime.random.below(choices.length)] ?? 0;
         const pauseMs = draw([4000, 5000, 6000, 16_000, 30_000]);
-        await checkForecast(disk, { pauseMs, readShare: draw([0, 0.1, 0.3, 1]) });
+        const { error } = await checkForecast(disk, { pauseMs, readShare: draw([0, 0.1, 0.3, 1]) });
+        expect(error).toBeLessThan(ERROR_MAX);
       },
       seed,
     ),
 );
 
-/** Asks after 16 minutes, goes on for longer than disk or retention last, and returns when it is full. */
-async function checkForecast(disk: SmallDisk, traffic: Traffic): Promise<number> {
+/** Asks after 16 minutes, and then goes on for longer than the disk or the retention lasts. */
+async function checkForecast(disk: SmallDisk, traffic: Traffic) {
   await disk.join('billing');
   await send(disk, { ...traffic, pauseMs: 1 }, traffic.burst ?? 0);
   expect(await send(disk, traffic, 16 * 60_000)).toBe(Infinity);
   const saidMs = 1000 * Number(await disk.status('diskFullInSeconds'));
   const actualMs = await send(disk, traffic, Math.min(1.5 * HOUR_MS, 600 * traffic.pauseMs));
-  if (actualMs === Infinity) expect(saidMs).toBe(Infinity);
-  else expect(Math.abs(saidMs / actualMs - 1)).toBeLessThan(0.15);
-  return actualMs;
+  const error = saidMs === actualMs ? 0 : Math.abs(saidMs / actualMs - 1);
+  return { error, fills: Number.isFinite(actualMs) };
 }
 
 async function send(disk: SmallDisk, { pauseMs, readShare }: Traffic, forMs: number) {

@@ -52,4 +52,21 @@ export const storageBlock = (size: string) =>
     { default: {}, description: 'The volume of each pod.' },
   );
 
+/** Only brokers fill their volumes, so only they have `autoGrow`. */
+export const growingStorageBlock = (size: string) =>
+  block(
+    {
+      ...storageBlock(size).properties,
+      autoGrow: Type.Optional(
+        block(
+          { maxSize: quantity({ description: 'No volume grows by itself beyond this size.' }) },
+          {
+            description: 'The volumes of a group grow before they are full; `size` is their start.',
+          },
+        ),
+      ),
+    },
+    { default: {}, description: 'The volume of each pod.' },
+  );
+
 export type StorageSpec = Static<ReturnType<typeof storageBlock>>;

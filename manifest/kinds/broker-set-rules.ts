@@ -300,6 +300,7 @@ export const brokerSetUnimplemented: readonly UnimplementedField[] = [
   ...telemetrySecrets,
   ...operatorOnly('moves masters', 'masters'),
   ...operatorOnly('moves volumes', 'storage.migrate'),
+  ...operatorOnly('grows volumes', 'storage.autoGrow'),
   {
     path: 'spec.external',
     reason: 'the name servers must know the external addresses of all sets',

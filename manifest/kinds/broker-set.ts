@@ -16,7 +16,7 @@ import { probesBlock } from '../fields/probes.ts';
 import { referenceBlock } from '../fields/references.ts';
 import { configField } from '../fields/role-config.ts';
 import { setSiteBlock } from '../fields/site.ts';
-import { storageBlock } from '../fields/storage.ts';
+import { growingStorageBlock } from '../fields/storage.ts';
 import { telemetryBlocks } from '../fields/telemetry.ts';
 import { tieringBlock } from '../fields/tiering.ts';
 import { serverTlsBlock } from '../fields/tls.ts';
@@ -75,7 +75,7 @@ export const brokerSetSpec = block({
     description:
       'Manual: a broker that may lack acknowledged messages becomes the master if a person approves it; the status shows the command.',
   }),
-  storage: storageBlock('20Gi'),
+  storage: growingStorageBlock('20Gi'),
   retentionHours: integer(1, 87_600, {
     default: 72,
     description: 'How long a message is kept after it was stored; with `tiering`, in the bucket.',

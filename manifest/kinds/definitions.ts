@@ -124,6 +124,7 @@ export const definitions: Readonly<Record<KindName, Definition>> = {
         priority: 1,
       },
       { name: 'Storage', type: 'string', jsonPath: '.spec.storage.size', priority: 1 },
+      { name: 'Full-In', type: 'string', jsonPath: '.status.diskFullIn', priority: 1 },
       { name: 'Durability', type: 'string', jsonPath: '.spec.durability', priority: 1 },
     ],
     scale: {

@@ -67,17 +67,19 @@ const auth = fields({
   ...harmless('issuersSecretName', 'serverSecretName'),
 });
 
+const storage: Decisions = {
+  ...harmless('size', 'storageClassName', 'migrate', 'volumeAttributesClassName', 'accessModes'),
+  retention: fields({ whenDeleted: CLAIMS_GO, whenScaled: CLAIMS_GO }),
+  ephemeral: fields(harmless('sizeLimit')),
+};
+
 const server: Decisions = {
   ...image,
   ...pods,
   config: judgeConfig,
   tls: fields({ ...sharedTls, serverName: 'harmless' }),
   auth,
-  storage: fields({
-    ...harmless('size', 'storageClassName', 'migrate', 'volumeAttributesClassName', 'accessModes'),
-    retention: fields({ whenDeleted: CLAIMS_GO, whenScaled: CLAIMS_GO }),
-    ephemeral: fields(harmless('sizeLimit')),
-  }),
+  storage: fields(storage),
   spread: fields({
     zone: ordered(SPREAD, 'copies may share a zone'),
     host: ordered(SPREAD, 'copies may share a node'),
@@ -182,6 +184,8 @@ export const brokerSetDecisions: Decisions = {
   flush: judgeFlush,
   // Each such election needs an approval of its own.
   uncleanElection: 'harmless',
+  // Volumes keep the size that they have grown to.
+  storage: fields({ ...storage, autoGrow: fields(harmless('maxSize')) }),
   retentionHours: lowered('older messages are deleted'),
   diskWatermarks: fields({
     cleanAt: lowered(EARLY),

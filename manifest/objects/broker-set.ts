@@ -87,6 +87,8 @@ export interface GroupShape {
   readonly masterPod?: string | undefined;
   /** The claim templates of the existing StatefulSet, because Kubernetes cannot change them. */
   readonly claimTemplates?: readonly ClaimTemplate[] | undefined;
+  /** The size of new claims, if the group's volumes have grown beyond `storage.size`. */
+  readonly volumeSize?: string | undefined;
   /** Retention of claims, if it differs from the spec. */
   readonly retention?: BrokerSet['spec']['storage']['retention'] | undefined;
 }
@@ -124,7 +126,7 @@ export function groupObjects(
   { version, keys }: GroupContext,
 ): Rendered[] {
   const { spec } = brokerSet;
-  const { name, properties } = shape;
+  const { name, properties, volumeSize: size = spec.storage.size } = shape;
   const replicas = shape.replicas ?? (spec.suspend ? 0 : spec.replicas);
   const set = ownerOf(brokerSet, version);
   const owner: Owner = { ...set, group: name, clusterName: clusterName(brokerSet) };
@@ -132,7 +134,7 @@ export function groupObjects(
   const dledger = isDledger(spec) ? DLEDGER_POD : { assignments: [], env: [], morePorts: [] };
   const role: Role = {
     owner,
-    spec: withBuckets(spec),
+    spec: { ...withBuckets(spec), storage: { ...spec.storage, size } },
     file: { name: BROKER_FILE, configMap: name },
     restartHash: restartHash(withoutRestore(properties), keys),
     listenPort: BROKER_PORT,

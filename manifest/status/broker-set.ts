@@ -25,6 +25,12 @@ const MEMBERS_MAX = 9;
 /** If a pod is evicted this many times within an hour, a person has to act. */
 export const EVICTIONS_MAX = 5;
 
+const diskFullIn = (whose: string) =>
+  text(
+    `About how long until ${whose} refuses sends for lack of room, such as \`7h\`; or \`Never\`, or \`Unknown\`.`,
+    16,
+  );
+
 const member = block({
   pod: Type.String({ maxLength: 253, description: 'Name of the pod.' }),
   uid: text('Identity of the pod.', 64),
@@ -131,6 +137,8 @@ const group = block({
       description: 'UIDs of the claims that have every message of the group.',
     }),
   ),
+  volumeSize: text('Size of its smallest volume.', 32),
+  diskFullIn: diskFullIn('it'),
   pendingRecreate: Type.Optional(
     block(
       {
@@ -165,6 +173,7 @@ export const brokerSetStatus = block({
   conditions: conditionList(),
   gates: heldGates(),
   ...replicaFields,
+  selector: text('Labels of the masters, for autoscalers: one pod of each group.', 1024),
   groups: count('Groups that there are, except those that only serve their history.'),
   readyGroups: count('Groups that take messages.'),
   masters: text(
@@ -175,6 +184,7 @@ export const brokerSetStatus = block({
   updateRevision: text('Revision that all pods are to have.'),
   renderedBy: renderedBy(),
   volumeFloor: volumeFloor(),
+  diskFullIn: diskFullIn('the first group'),
   backup: backupSummary(),
   tiering: setTiering(),
   followed: followedGroups(),

@@ -1,8 +1,8 @@
 /**
  * Every condition that the operator writes into a status, with all of its reasons. Using any other type
  * or reason is a compile error. `Reconciling`, `Stalled`, `ChangeHeld`, `UpgradePending`, `DiskFilling` and
- * `MessagesRemoved` exist only while they are true, as in kstatus. `BackedUp`, `BackupChecked`, `Restored`, `Tiered` and
- * `StandbyReady` exist only if the spec uses their feature. All others always exist, with status Unknown
+ * `MessagesRemoved` exist only while they are true, as in kstatus. `BackedUp`, `BackupChecked`, `Restored`, `Tiered`,
+ * `StandbyReady` and `VolumesCanGrow` exist only if the spec uses their feature. All others always exist, with status Unknown
  * if necessary.
  */
 
@@ -258,6 +258,17 @@ export const conditionTypes = {
       NoCopy: 'A claim cannot move to another storage class: no other pod has its data.',
       LostMessages: 'A claim cannot move: its broker keeps messages that a promotion has lost.',
       BeingDeleted: 'A claim is being deleted; the message says whether its data would be lost.',
+    },
+  },
+  VolumesCanGrow: {
+    doc: 'Whether volumes can still grow by themselves. It exists only with `storage.autoGrow`.',
+    isAsked: true,
+    needsPerson: { NotExpandable: 'atOnce' },
+    reasons: {
+      BelowMaximum: 'The volumes of every group are smaller than `maxSize`.',
+      MaximumReached: 'The volumes of a group have reached `maxSize`; the message names it.',
+      NotExpandable: 'The storage class does not let volumes grow, or does not limit their size.',
+      Unknown: 'No volume has grown yet, and the operator cannot read their storage class.',
     },
   },
   MonitoringApplied: {

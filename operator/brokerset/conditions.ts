@@ -22,6 +22,7 @@ import { evictedStall } from '../workload/pod-events.ts';
 import { evictionCondition, spreadCondition } from '../workload/risks.ts';
 import { isServing, whyNotServing } from '../workload/unit.ts';
 import { findEvictionBlock } from './budget.ts';
+import { growthConditions } from './capacity/status.ts';
 import { evictionsOf } from './lost-pods.ts';
 import {
   isMissingRoutes,
@@ -58,6 +59,7 @@ export function conditionsOf(facts: StatusFacts): StatedCondition[] {
       spreadCondition(takingBrokers(observed), inSyncReplicas(observed.brokerSet.spec)),
       budgetCondition(facts),
       drainCondition(facts),
+      ...growthConditions(observed, facts.refusals),
       ...retentionConditions(observed),
       ...backupConditions(observed),
       ...tieringConditions(observed),

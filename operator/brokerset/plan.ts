@@ -35,6 +35,7 @@ import { plainTemplates } from '../workload/stateful-set-facts.ts';
 import type { DisruptiveAction, QuietAction } from './actions.ts';
 import { filesOf } from './broker-conf.ts';
 import { findFullBlock, inSyncMarks, latePods } from './budget.ts';
+import { findGrownSize, grownSizes } from './capacity/growth.ts';
 import { brokerDataOwner, claimMarks } from './claim-owners.ts';
 import { type KnownVolumes, knownVolumes } from './known-volumes.ts';
 import { type Losses, lossesOf } from './lost-pods.ts';
@@ -162,6 +163,7 @@ function planBrokers(observed: Observed, scaling: ScalingPlan, replicas: Replica
       mustAnswer: 'Itself',
       isRisky: isRisky(observed),
       dataOwnerOf: ({ setName }) => brokerDataOwner(brokerSet, setName, version),
+      grownSizes: grownSizes(observed),
       held: [...heldByScaling(scaling, replicas), ...heldByControllers(observed)],
       heldByUnit: new Map(gates),
     },
@@ -302,6 +304,7 @@ function shapeOf(
     latePods: latePods(group),
     masterPod: servingMasterOf(group)?.name,
     claimTemplates: plainTemplates(set),
+    volumeSize: findGrownSize(group, observed),
     // The StatefulSet is deleted as a whole; its claims are kept or deleted as `whenScaled` says.
     retention: isLeaving ? { whenScaled, whenDeleted: whenScaled } : undefined,
   };

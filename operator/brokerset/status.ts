@@ -11,6 +11,7 @@ import { groupBackupStatus, setBackupStatus } from '../backup/set-status.ts';
 import { timeText } from '../kube/mod.ts';
 import { commonStatus, operationNote, recreateNote, stalledPhase } from '../workload/status.ts';
 import { isNew, isServing } from '../workload/unit.ts';
+import { diskStatus, firstFull, masterSelector } from './capacity/status.ts';
 import { conditionsOf, isReadyGroup, lacksCopies, type StatusFacts } from './conditions.ts';
 import { showLosses } from './lost-pods.ts';
 import { brokerCount, type Observed, type ObservedBroker, type ObservedGroup } from './observed.ts';
@@ -32,10 +33,12 @@ export function statusOf(facts: StatusFacts): BrokerSetStatus {
   const workload = { ...facts, workload: workloadOf(observed) };
   return {
     ...commonStatus(workload, conditions, { component: 'broker', manifest, version }),
+    selector: masterSelector(observed),
     phase: phaseOf(facts, conditions),
     groups: groups.filter((group) => group.set !== undefined && !keepsHistory(group, plan)).length,
     readyGroups: countedGroups(groups).filter((group) => isReadyGroup(group, plan)).length,
     ...(masters.length > 0 && { masters: masters.join(',').slice(0, MASTERS_CHARACTERS_MAX) }),
+    ...firstFull(groups),
     ...setBackupStatus(observed),
     ...setTieringStatus(observed),
     ...(followed && { followed }),
@@ -76,6 +79,7 @@ function groupStatus(group: ObservedGroup, { observed, plan }: StatusFacts): Gro
     ...(operation !== undefined && { operation }),
     ...notesOf(group, plan),
     ...masterNotes(group, observed, plan),
+    ...diskStatus(group),
     ...groupBackupStatus(group, observed),
     ...(tiering && { tiering }),
     ...(holders.length > 0 && { mayKeepLostMessages: holders }),

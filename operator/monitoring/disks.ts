@@ -92,8 +92,9 @@ const spaceAlerts = (selector: string): AlertRule[] => [
 const forecastAlert = (selector: string): AlertRule => ({
   alert: 'GantryDiskFullSoon',
   severity: 'critical',
-  expr: `max by (${POD}) (gantry_disk_full_in_seconds{${selector}}) < 6 * 3600 and gantry:disk_used:ratio{${selector}} > 0.5`,
+  expr: `max by (${POD}) (gantry_disk_full_in_seconds{${selector}}) < ${THRESHOLD} * 3600 and gantry:disk_used:ratio{${selector}} > 0.5`,
   for: '10m',
+  threshold: { value: 6, unit: 'hours', of: 'the time until sends are refused' },
   summary: '{{ $labels.pod }} will refuse sends in {{ $value | humanizeDuration }}.',
   description:
     'Its disk fills with messages that must stay, and the retention will not free it in time.',

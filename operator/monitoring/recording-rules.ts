@@ -33,6 +33,14 @@ export function recordingRules(selector: string): RecordingRule[] {
       expr: `${byCluster} (rate(rocketmq_throughput_out_total${users}[5m]))`,
     },
     {
+      record: 'gantry:set_messages_in:rate2m',
+      expr: loadOfSets('rocketmq_messages_in_total', selector),
+    },
+    {
+      record: 'gantry:set_bytes_in:rate2m',
+      expr: loadOfSets('rocketmq_throughput_in_total', selector),
+    },
+    {
       record: 'gantry:consumer_lag_messages:sum',
       expr: `sum by (namespace, gantry_cluster, consumer_group, topic) (${lag('rocketmq_consumer_lag_messages')})`,
     },
@@ -46,4 +54,15 @@ export function recordingRules(selector: string): RecordingRule[] {
     },
     ...diskRecordings(selector),
   ];
+}
+
+/**
+ * The load for autoscalers, by the name that a set's groups share. A set without traffic has no counter,
+ * and gets 0 as long as one of its brokers answers. So "no load" differs from "no data".
+ */
+function loadOfSets(counter: string, selector: string): string {
+  const bySet = (series: string): string =>
+    `sum by (namespace, gantry_cluster, broker_set) (label_replace(${series}, "broker_set", "$1", "node_id", "(.+)-[0-9]+"))`;
+  const idle = `0 * rocketmq_topic_number{${selector}}`;
+  return `${bySet(`rate(${counter}{${selector}}[2m])`)} or ${bySet(idle)}`;
 }

@@ -85,15 +85,15 @@ export async function claimsOf(
   return live === undefined ? [] : [await withClass(context, claimFacts(live), storage)];
 }
 
-/** Whether the storage class lets volumes grow; looked up only when a volume has to grow. */
+/** Whether the storage class lets volumes grow; looked up only if a volume may have to grow. */
 export async function findGrowable(
   units: readonly Pick<ObservedUnit, 'claims'>[],
-  { size }: StorageSpec,
+  { autoGrow, size }: StorageSpec & { readonly autoGrow?: object },
   context: Context,
 ): Promise<boolean | undefined> {
   const small = units
     .flatMap(({ claims }) => claims)
-    .find(({ requestedBytes }) => requestedBytes < requireBytes(size));
+    .find(({ requestedBytes }) => autoGrow !== undefined || requestedBytes < requireBytes(size));
   return small && findExpandable(context, small.storageClass);
 }
 

@@ -55,6 +55,8 @@ export interface PlanRules
   > {
   /** Returns the expected owner of the data on a unit's volume. */
   readonly dataOwnerOf: (unit: ObservedUnit) => string;
+  /** By StatefulSet, the sizes of volumes that exceed `storage.size`. */
+  readonly grownSizes?: ReadonlyMap<string, string>;
   /** Whether clients are interrupted while a pod is replaced. The status announces that in advance. */
   readonly isRisky: boolean;
   /** Further gates that keep pods from being replaced. */
@@ -101,13 +103,14 @@ function needsNoNewPod({ isWanted, pod, set }: ObservedUnit): boolean {
   return !isWanted || (pod?.isReady === true && pod.revision === set?.updateRevision);
 }
 
-function volumeOwners({ units }: Workload, { dataOwnerOf }: PlanRules): VolumeOwner[] {
+function volumeOwners({ units }: Workload, { dataOwnerOf, grownSizes }: PlanRules): VolumeOwner[] {
   const ours = units.filter(({ foreign }) => foreign === undefined);
   return [...Map.groupBy(ours, ({ setName }) => setName)].flatMap(([name, some]) => {
     const [first] = some;
     if (first === undefined) return [];
     const claims = some.flatMap((unit) => unit.claims);
-    return [{ name, set: first.set, claims, dataOwner: dataOwnerOf(first) }];
+    const grownSize = grownSizes?.get(name);
+    return [{ name, set: first.set, claims, dataOwner: dataOwnerOf(first), grownSize }];
   });
 }
 

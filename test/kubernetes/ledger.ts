@@ -20,6 +20,8 @@ export interface LedgerOptions {
   /** Time between two sends of one sender. */
   readonly periodMs?: number;
   readonly senders?: number;
+  /** Bodies are filled up to this size. */
+  readonly bodyBytes?: number;
   readonly security?: Pick<ClientOptions, 'tls' | 'credentials'>;
 }
 
@@ -71,6 +73,8 @@ export class Ledger implements AsyncDisposable {
   readonly #sending: Promise<void>[];
   readonly #acknowledged: string;
   readonly #delivered: string;
+  /** It may be changed while the ledger runs. */
+  periodMs: number;
   #refused = 0;
   #longestSendMs = 0;
   #isOver = false;
@@ -78,6 +82,7 @@ export class Ledger implements AsyncDisposable {
 
   private constructor(options: LedgerOptions, producer: Producer, consumer: Consumer) {
     this.#options = options;
+    this.periodMs = options.periodMs ?? 15;
     this.#producer = producer;
     this.#consumer = consumer;
     [this.#acknowledged, this.#delivered] = filesIn(options.folder);
@@ -97,7 +102,7 @@ export class Ledger implements AsyncDisposable {
       subscriptions: { [topic]: '*' },
       startFrom: 'first',
       onMessage: (message) => {
-        append(delivered, { id: message.body.toString('utf8'), atMs: Date.now() });
+        append(delivered, { id: message.body.toString('utf8').trimEnd(), atMs: Date.now() });
       },
     });
     const producer = Producer.start(runtime, { ...polling, group: 'ledger-producer' });
@@ -127,13 +132,13 @@ export class Ledger implements AsyncDisposable {
   }
 
   async #send(sender: number): Promise<void> {
-    const { topic, periodMs = 15 } = this.#options;
+    const { topic, bodyBytes = 0 } = this.#options;
     for (let count = 0; !this.#isOver; count++) {
       const id = `${sender}-${count}`;
       const fromMs = Date.now();
-      let pauseMs = periodMs;
+      let pauseMs = this.periodMs;
       try {
-        const { queue } = await this.#producer.send({ topic, body: id });
+        const { queue } = await this.#producer.send({ topic, body: id.padEnd(bodyBytes) });
         append(this.#acknowledged, { id, atMs: Date.now(), broker: queue.brokerName });
       } catch {
         // Not acknowledged, so not lost: a real producer would send it again with the same id.

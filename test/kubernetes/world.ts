@@ -3,6 +3,7 @@
  * that play its pods, a proxy in front of it, and the operator as a process that connects through
  * the proxy.
  */
+import type { GroupStatus } from '../../manifest/mod.ts';
 import { gantry } from '../processes/gantry.ts';
 import { Scratch } from '../processes/scratch.ts';
 import type { ApiServer } from './api-server.ts';
@@ -208,18 +209,39 @@ export class World implements AsyncDisposable {
     return (await this.mutationsIn(durationMs)).filter((call) => !call.includes('/events'));
   }
 
-  /** The operator's calls in the next `durationMs` that change something. */
+  /**
+   * The operator's calls in the next `durationMs` that change something. A disk's forecast changes by
+   * itself, so one write of the status is left out for each that has changed.
+   */
   async mutationsIn(durationMs: number): Promise<readonly string[]> {
+    const former = await forecastsIn(this.api);
     const before = this.proxy.mutations.length;
     await new Promise((resolve) => {
       setTimeout(resolve, durationMs);
     });
-    return this.proxy.mutations.slice(before).map(({ method, path }) => `${method} ${path}`);
+    const calls = this.proxy.mutations.slice(before).map(({ method, path }) => `${method} ${path}`);
+    for (const [group, { fullIn, statusPath }] of await forecastsIn(this.api)) {
+      const at = calls.findIndex((call) => call.includes(statusPath));
+      if (at >= 0 && fullIn !== former.get(group)?.fullIn) calls.splice(at, 1);
+    }
+    return calls;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#made.disposeAsync();
   }
+}
+
+async function forecastsIn(api: KubeApi) {
+  const sets = await api.list(`${paths.brokersets}/brokersets`);
+  const groups = sets.flatMap(({ metadata, status }) => {
+    const statusPath = `/${metadata.namespace}/brokersets/${metadata.name}/status`;
+    const shown: GroupStatus[] = status?.groupStatus ?? [];
+    return shown.map(
+      ({ name, diskFullIn: fullIn }) => [`${statusPath} ${name}`, { fullIn, statusPath }] as const,
+    );
+  });
+  return new Map(groups);
 }
 
 /** The most informative fields of an object, without those that are always the same. */

@@ -68,7 +68,7 @@ const rows: Readonly<Record<string, Row>> = {
   'generated-specs': { minutes: 35, needs, files: ['test/kubernetes/campaigns/generated-specs'] },
   campaigns: { minutes: 25, needs, files: ['test/kubernetes/campaigns/**/*'] },
   gitops: { minutes: 5, ...onKubernetes, files: ['test/gitops/**/*'] },
-  'nodes-a-to-c': { minutes: 20, ...onKubernetes, files: [`${NODES}/[a-c]*`] },
+  'nodes-a-to-c': { minutes: 30, ...onKubernetes, files: [`${NODES}/[a-c]*`] },
   'nodes-d-to-o': { minutes: 15, ...onKubernetes, files: [`${NODES}/[d-o]*`] },
   'nodes-p-to-r': { minutes: 15, ...onKubernetes, files: [`${NODES}/[p-r]*`] },
   'nodes-s-to-z': { minutes: 30, ...onKubernetes, files: [`${NODES}/**/*`] },

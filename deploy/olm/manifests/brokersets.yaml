@@ -53,6 +53,10 @@ spec:
           type: string
           jsonPath: .spec.storage.size
           priority: 1
+        - name: Full-In
+          type: string
+          jsonPath: .status.diskFullIn
+          priority: 1
         - name: Durability
           type: string
           jsonPath: .spec.durability
@@ -244,6 +248,15 @@ spec:
                           type: string
                           pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                           maxLength: 32
+                    autoGrow:
+                      type: object
+                      properties:
+                        maxSize:
+                          type: string
+                          pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                          maxLength: 32
+                      required:
+                        - maxSize
                 retentionHours:
                   type: integer
                   default: 72
@@ -1479,6 +1492,9 @@ spec:
                   type: string
                   pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                   maxLength: 32
+                diskFullIn:
+                  type: string
+                  maxLength: 16
                 backup:
                   type: object
                   properties:
@@ -1634,6 +1650,12 @@ spec:
                           type: string
                           maxLength: 64
                         x-kubernetes-list-type: atomic
+                      volumeSize:
+                        type: string
+                        maxLength: 32
+                      diskFullIn:
+                        type: string
+                        maxLength: 16
                       pendingRecreate:
                         type: object
                         properties:
@@ -1976,6 +1998,10 @@ spec:
           type: string
           jsonPath: .spec.storage.size
           priority: 1
+        - name: Full-In
+          type: string
+          jsonPath: .status.diskFullIn
+          priority: 1
         - name: Durability
           type: string
           jsonPath: .spec.durability
@@ -2201,6 +2227,17 @@ spec:
                           description: Most it may hold.
                           pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                           maxLength: 32
+                    autoGrow:
+                      type: object
+                      description: The volumes of a group grow before they are full; `size` is their start.
+                      properties:
+                        maxSize:
+                          type: string
+                          description: No volume grows by itself beyond this size.
+                          pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                          maxLength: 32
+                      required:
+                        - maxSize
                 retentionHours:
                   type: integer
                   description: How long a message is kept after it was stored; with `tiering`, in the bucket.
@@ -3581,7 +3618,7 @@ spec:
                   x-kubernetes-list-type: atomic
                 selector:
                   type: string
-                  description: Labels of the pods, for autoscalers.
+                  description: "Labels of the masters, for autoscalers: one pod of each group."
                   maxLength: 1024
                 replicas:
                   type: integer
@@ -3650,6 +3687,10 @@ spec:
                   description: "Largest size that every claim has: `storage.size` may go back to it."
                   pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                   maxLength: 32
+                diskFullIn:
+                  type: string
+                  description: About how long until the first group refuses sends for lack of room, such as `7h`; or `Never`, or `Unknown`.
+                  maxLength: 16
                 backup:
                   type: object
                   description: Present with `backup`.
@@ -3838,6 +3879,14 @@ spec:
                           type: string
                           maxLength: 64
                         x-kubernetes-list-type: atomic
+                      volumeSize:
+                        type: string
+                        description: Size of its smallest volume.
+                        maxLength: 32
+                      diskFullIn:
+                        type: string
+                        description: About how long until it refuses sends for lack of room, such as `7h`; or `Never`, or `Unknown`.
+                        maxLength: 16
                       pendingRecreate:
                         type: object
                         description: A StatefulSet that is to be recreated without touching its pods.

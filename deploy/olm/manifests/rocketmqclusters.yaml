@@ -2579,6 +2579,13 @@ spec:
                                 type: string
                                 pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                                 maxLength: 32
+                          autoGrow:
+                            type: object
+                            properties:
+                              maxSize:
+                                type: string
+                                pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                                maxLength: 32
                       retentionHours:
                         type: integer
                         minimum: 1
@@ -6816,6 +6823,13 @@ spec:
                             type: object
                             properties:
                               sizeLimit:
+                                type: string
+                                pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                                maxLength: 32
+                          autoGrow:
+                            type: object
+                            properties:
+                              maxSize:
                                 type: string
                                 pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                                 maxLength: 32

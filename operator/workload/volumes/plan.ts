@@ -24,6 +24,8 @@ export interface VolumeOwner {
   readonly claims: readonly ClaimFacts[];
   /** The expected value of the owner annotation on its claims. */
   readonly dataOwner: string;
+  /** The size of its volumes, if they grow or have grown by themselves beyond `storage.size`. */
+  readonly grownSize?: string | undefined;
 }
 
 export interface ChangeClaim {
@@ -64,6 +66,13 @@ export interface VolumeOptions {
   readonly isExpandable: boolean | undefined;
 }
 
+interface WantedChange {
+  readonly owner: VolumeOwner;
+  readonly claim: ClaimFacts;
+  readonly size: string;
+  readonly change: ChangeClaim;
+}
+
 /** After this time, assume that the storage driver can grow a file system only while it is unused. */
 const ONLINE_RESIZE_MS = 120_000;
 
@@ -73,31 +82,33 @@ export function planVolumes(owners: readonly VolumeOwner[], options: VolumeOptio
   if (storage.ephemeral !== undefined) return { ...none, problems: [], floorBytes: undefined };
 
   const claims = owners.flatMap((owner) => owner.claims.filter(({ isDeleting }) => !isDeleting));
-  const wanted = claims.filter((claim) => changeOf(claim, storage) !== undefined);
-  const isBlocked = isExpandable === false && wanted.some((claim) => isTooSmall(claim, storage));
+  const wanted = owners.flatMap((owner) => wantedChanges(owner, storage));
+  const small = wanted.filter(({ claim, size }) => claim.requestedBytes < requireBytes(size));
+  const isBlocked = isExpandable === false && small.length > 0;
   const growing = owners.find((owner) => owner.claims.some(isGrowing));
-  // Grow one set at a time, so that a problem in the storage driver affects only the first set.
-  const next = isBlocked
-    ? undefined
-    : owners
-        .filter((owner) => growing === undefined || growing === owner)
-        .flatMap((owner) => owner.claims.filter(({ isDeleting }) => !isDeleting))
-        .find((claim) => changeOf(claim, storage) !== undefined);
+  // Grow one set at a time, so that a problem in the storage driver affects only the first set. A set
+  // that grows by itself cannot wait for that, because its disk is filling.
+  const next = wanted.find(
+    ({ owner }) => growing === undefined || growing === owner || owner.grownSize !== undefined,
+  );
   return {
     guard: claimsToGuard(owners),
-    change: next && changeOf(next, storage),
+    change: isBlocked ? undefined : next?.change,
     recreate: new Map(
-      owners.flatMap(({ name, set, claims: own }) =>
-        set !== undefined && !set.isDeleting && mustRecreate(set, own, storage)
+      owners.flatMap((owner) => {
+        const { name, set, claims: own } = owner;
+        return set !== undefined &&
+          !set.isDeleting &&
+          mustRecreate(set, own, storageOf(owner, storage))
           ? [[name, set.uid] as const]
-          : [],
-      ),
+          : [];
+      }),
     ),
     restart: new Set(
       owners.filter((owner) => owner.claims.some(waitsForRestart(nowMs))).map(({ name }) => name),
     ),
     problems: [
-      ...(isBlocked ? [notExpandable(wanted, storage)] : []),
+      ...(isBlocked ? [notExpandable(small)] : []),
       ...owners.flatMap((owner) =>
         owner.claims
           .filter((claim) => !isMoving(claim, storage))
@@ -108,8 +119,21 @@ export function planVolumes(owners: readonly VolumeOwner[], options: VolumeOptio
   };
 }
 
+function wantedChanges(owner: VolumeOwner, spec: StorageSpec): WantedChange[] {
+  const storage = storageOf(owner, spec);
+  return owner.claims.flatMap((claim) => {
+    const change = claim.isDeleting ? undefined : changeOf(claim, storage);
+    return change === undefined ? [] : [{ owner, claim, size: storage.size, change }];
+  });
+}
+
+function storageOf({ grownSize }: VolumeOwner, storage: StorageSpec): StorageSpec {
+  return { ...storage, size: grownSize ?? storage.size };
+}
+
+/** Kubernetes refuses to change a claim that is not bound. */
 function changeOf(claim: ClaimFacts, storage: StorageSpec): ChangeClaim | undefined {
-  if (isMoving(claim, storage)) return undefined;
+  if (claim.phase !== 'Bound' || isMoving(claim, storage)) return undefined;
   const { requestedBytes, volumeAttributesClass } = claim;
   const requestBytes = requestFor(claim, requireBytes(storage.size));
   const attributes = storage.volumeAttributesClassName;
@@ -136,10 +160,6 @@ function requestFor({ requestedBytes, capacityBytes }: ClaimFacts, wantedBytes: 
   return Math.min(requestedBytes, Math.max(wantedBytes, capacityBytes + 1));
 }
 
-function isTooSmall({ requestedBytes }: ClaimFacts, { size }: StorageSpec): boolean {
-  return requestedBytes < requireBytes(size);
-}
-
 function isGrowing({ capacityBytes, requestedBytes, failure }: ClaimFacts): boolean {
   return capacityBytes !== undefined && capacityBytes < requestedBytes && failure === undefined;
 }
@@ -162,14 +182,19 @@ function mustRecreate(
 }
 
 /** The fields of a claim template that matter for future claims. */
-function shapeOf({ spec }: ClaimTemplate): object {
-  const requests = spec['resources'] as { requests?: { storage?: string } } | undefined;
+function shapeOf(template: ClaimTemplate): object {
+  const { spec } = template;
   return {
-    bytes: findBytes(requests?.requests?.storage) ?? 0,
+    bytes: templateBytes(template),
     attributes: spec['volumeAttributesClassName'],
     modes: spec['accessModes'],
     storageClass: spec['storageClassName'],
   };
+}
+
+export function templateBytes({ spec }: ClaimTemplate): number {
+  const resources = spec['resources'] as { requests?: { storage?: string } } | undefined;
+  return findBytes(resources?.requests?.storage) ?? 0;
 }
 
 function shapeWanted(storage: StorageSpec): object {
@@ -221,13 +246,14 @@ export function foreignClaim(name: string, owner: string, wanted: string): strin
   return `claim ${name} holds the data of ${owner}, not of ${wanted}: delete it, or remove its annotation ${annotations.owner.name} if the data is to be used here`;
 }
 
-function notExpandable(claims: readonly ClaimFacts[], { size }: StorageSpec): VolumeProblem {
-  const names = claims.map(({ name, storageClass }) => `${name} (class ${storageClass ?? 'none'})`);
-  const message = `the storage class does not allow volumes to grow to ${size}: ${names.join(', ')}`;
+function notExpandable(small: readonly WantedChange[]): VolumeProblem {
+  const names = small.map(({ claim }) => `${claim.name} (class ${claim.storageClass ?? 'none'})`);
+  const message = `the storage class does not allow volumes to grow to ${small[0]?.size}: ${names.join(', ')}`;
   return { reason: 'NotExpandable', message };
 }
 
-function sizeOf({ requestedBytes, capacityBytes }: ClaimFacts): number {
+/** The size that the claim both requests and has. */
+export function sizeOf({ requestedBytes, capacityBytes }: ClaimFacts): number {
   return capacityBytes === undefined ? requestedBytes : Math.min(requestedBytes, capacityBytes);
 }
 

@@ -4,7 +4,7 @@
  * cluster's names.
  */
 import assert from 'node:assert/strict';
-import { statSync } from 'node:fs';
+import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Credentials } from '../../../client/mod.ts';
@@ -213,12 +213,17 @@ export class Namespace {
   }
 
   /** What clients of the topic `ledger` saw during `change`, and how long it took. */
-  async whileSending(cluster: string, change: (clients: Clients) => Promise<void>): Promise<Seen> {
+  async whileSending(
+    cluster: string,
+    change: (clients: Clients) => Promise<void>,
+    bodyBytes = 0,
+  ): Promise<Seen> {
     using scratch = new Scratch();
     const options = {
       nameServers: this.nameServer(cluster),
       topic: 'ledger',
       folder: scratch.path,
+      bodyBytes,
     };
     const flags = Object.entries(options).map(([name, value]) => `--${name}=${value}`);
     await using ledger = this.nodes.inside([
@@ -236,6 +241,7 @@ export class Namespace {
     const startMs = Date.now();
     await change({
       untilGroupsAcknowledge: (count) => untilGroupsAcknowledge(scratch.path, count),
+      sendEvery: (periodMs) => writeFileSync(join(scratch.path, 'period'), String(periodMs)),
     });
     const seconds = (Date.now() - startMs) / 1000;
     await ledger.stop('SIGTERM', SLOW_MS);
@@ -245,7 +251,10 @@ export class Namespace {
 }
 
 /** The clients of the topic `ledger`, while they run. */
-export type Clients = Pick<Ledger, 'untilGroupsAcknowledge'>;
+export interface Clients extends Pick<Ledger, 'untilGroupsAcknowledge'> {
+  /** Sets the time between two sends of each of the four senders. */
+  sendEvery(periodMs: number): void;
+}
 
 export interface Seen extends LedgerReport {
   /** Duration of the change. */

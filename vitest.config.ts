@@ -34,7 +34,7 @@ const leftOut = byForm({
     ...longClusters,
     'admin/survey/topology-reader.test.ts',
     'broker/{bad-requests,delivery-model,live-options}.test.ts',
-    'broker/{backup/{backups,encrypted-backups,restoring},users/{audited-reads,key-rotation}}.test.ts',
+    'broker/{backup/{backups,check,encrypted-backups,restoring},users/{audited-reads,key-rotation}}.test.ts',
     'broker/{changed-bytes,changed-derived-files,changed-entries,changed-files,damaged-files}.test.ts',
     'broker/tier/{consumers,lost-objects,mistakes,searches,sharing,threads,tiered-requests,tiering,converting/conversion}.test.ts',
     'broker/failover/majority.test.ts',
@@ -99,6 +99,7 @@ const leftOut = byForm({
     'test/kubernetes/with-api-server/{chart-install,crd-age,external,kubectl-plugin}.test.ts',
     'test/kubernetes/with-api-server/{api-versions,nameserver-change,older-crds,replication-rules}.test.ts',
     'test/kubernetes/with-api-server/brokerset-{pending,under-load}.test.ts',
+    'test/kubernetes/with-api-server/restore.test.ts',
     'test/kubernetes/with-api-server/cluster-{alerts,changes,leaving-set,monitoring,renewal,turns}.test.ts',
     'test/kubernetes/with-api-server/operator-{neighbours,outage,unlucky}.test.ts',
     // `.ci/run` runs `upgrade` alone, in the quick form.

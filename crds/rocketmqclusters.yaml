@@ -3532,10 +3532,6 @@ spec:
                   message: labels select the pods of a component; add more of them under `pod.labels`
                   reason: FieldValueForbidden
                   fieldPath: .dashboard.overrides.pod.metadata.labels
-                - rule: has(oldSelf.restore) || !has(self.restore)
-                  message: "it cannot be added to brokers that exist: restore into a new cluster"
-                  reason: FieldValueForbidden
-                  fieldPath: .restore
                 - rule: "!has(self.site) || !has(oldSelf.site) || self.site.name == oldSelf.site.name"
                   message: "it cannot change: this may be the manifest of the other site"
                   reason: FieldValueForbidden
@@ -4955,7 +4951,7 @@ spec:
                     - s3
                 restore:
                   type: object
-                  description: The backups that the first groups begin with. It cannot be added later.
+                  description: The backups that a new set begins with, with all their groups. Groups that exist stay as they are.
                   properties:
                     s3:
                       type: object
@@ -7028,7 +7024,7 @@ spec:
                                 maxLength: 253
                       restore:
                         type: object
-                        description: The backups that the first groups begin with. It cannot be added later. Its fields are described at BrokerSet.spec.restore.
+                        description: The backups that a new set begins with, with all their groups. Groups that exist stay as they are. Its fields are described at BrokerSet.spec.restore.
                         properties:
                           s3:
                             type: object
@@ -7803,10 +7799,6 @@ spec:
                   message: labels select the pods of a component; add more of them under `pod.labels`
                   reason: FieldValueForbidden
                   fieldPath: .dashboard.overrides.pod.metadata.labels
-                - rule: has(oldSelf.restore) || !has(self.restore)
-                  message: "it cannot be added to brokers that exist: restore into a new cluster"
-                  reason: FieldValueForbidden
-                  fieldPath: .restore
                 - rule: "!has(self.site) || !has(oldSelf.site) || self.site.name == oldSelf.site.name"
                   message: "it cannot change: this may be the manifest of the other site"
                   reason: FieldValueForbidden

@@ -28,6 +28,7 @@ export {
   groupPrefix,
   hasElections,
   isDledger,
+  withGroups,
 } from './kinds/broker-set.ts';
 export { reservedBrokerKeys } from './kinds/broker-set-rules.ts';
 export {
@@ -152,9 +153,9 @@ export { ManifestError, type ManifestProblem } from './reading/manifest-error.ts
 export { type Components, readManifest } from './reading/manifest-file.ts';
 export { readObject, type Unusable } from './reading/read-object.ts';
 export {
+  backedUpName,
   backupProperties,
   isRestoring,
-  restoredGroups,
   restoreProperties,
 } from './role-files/backup.ts';
 export {
@@ -189,7 +190,13 @@ export { check, withDefaults } from './schema/check.ts';
 export { parseDurationMs } from './schema/duration.ts';
 export { findBytes, isSameAmount, requireBytes } from './schema/quantity.ts';
 export type { TransitionRule } from './schema/rule.ts';
-export type { BackupCheck, BackupSummary, GroupBackup, GroupRestore } from './status/backup.ts';
+export type {
+  BackupCheck,
+  BackupSummary,
+  GroupBackup,
+  GroupRestore,
+  RestoreStatus,
+} from './status/backup.ts';
 export {
   type BrokerSetStatus,
   EVICTIONS_MAX,

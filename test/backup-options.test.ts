@@ -54,7 +54,7 @@ function optionsOf(source: object) {
   if (!('manifest' in read)) throw new Error(read.message);
   const { spec } = read.manifest;
   const { deleteWhen: _hours, fileReservedTime: _kept, ...ofTier } = tierProperties(spec, GROUP);
-  return { ...backupProperties(spec, '0a1b2c3d'), ...restoreProperties(spec, 0), ...ofTier };
+  return { ...backupProperties(spec, '0a1b2c3d'), ...restoreProperties(spec, 0, [0]), ...ofTier };
 }
 
 test('a broker takes all of them, and changes only the times of backups while it runs', () => {

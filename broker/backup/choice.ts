@@ -4,6 +4,9 @@ import { parseTime, showTime } from '../options/times.ts';
 import type { Backup } from './catalog.ts';
 import { findSpan, type Span, windowsOf } from './coverage.ts';
 
+const DAY_MS = 86_400_000;
+const INDEX = /\d+$/;
+
 /** The values of the restore options. An empty string means that an option is not given. */
 export interface Wish {
   readonly cluster: string;
@@ -38,15 +41,17 @@ export function choose(all: readonly Backup[], wish: Wish): Chosen {
   const existing = [...Map.groupBy(others, ({ group }) => group)].filter(
     ([, [first]]) => untilMs === undefined || (first?.timeMs ?? 0) <= untilMs,
   );
-  if (wish.setGroups.length > 0) requireWholeSet(existing, span.base);
+  requireWholeSet(all, wish, span.base);
   const otherGroups = existing.map(([group]) => group).sort();
   return { ...span, untilMs: untilMs ?? span.top.timeMs, otherGroups };
 }
 
-function ofOneGroup(all: readonly Backup[], { cluster, id, group }: Wish): Backup[] {
+function ofOneGroup(all: readonly Backup[], wish: Wish): Backup[] {
+  const { cluster, id, group } = wish;
   if (all.length === 0) {
     throw refusal(`there is no backup of a cluster "${cluster}". Check its name and the prefix`);
   }
+  requireGroupOfSet(all, wish);
   const ofGroup = all.filter((backup) => backup.group === group);
   if (ofGroup.length === 0) {
     const groups = [...new Set(all.map((backup) => backup.group))].sort().join(', ');
@@ -83,19 +88,48 @@ function requireSameLog(backups: readonly Backup[], wish: Wish): void {
   );
 }
 
-/** Throws if the new broker set has fewer groups than the original, and so would lack messages. */
-function requireWholeSet(others: readonly [string, Backup[]][], base: Backup): void {
-  const setOf = (group: string): string => group.replace(/\d+$/, '');
-  // Ignore a group that has no backup newer than the predecessor of `base`. That group may have been
-  // removed from the cluster.
-  const forgotten = others
-    .filter(([group]) => setOf(group) === setOf(base.group))
-    .filter(([, backups]) => (backups.at(-1)?.timeMs ?? 0) > base.followsMs)
-    .map(([group]) => group);
-  if (forgotten.length === 0) return;
-  throw refusal(
-    `the backups also have ${forgotten.sort().join(', ')}. Raise \`groups\`, or name in \`retire\` what you want to leave out`,
+/** Throws if the new broker set lacks a group of the original, and so would lack messages. */
+function requireWholeSet(all: readonly Backup[], wish: Wish, base: Backup): void {
+  if (wish.setGroups.length === 0) return;
+  const groups = groupsOfSet(all, wish, base);
+  if (groups.every((group) => group === wish.group || wish.setGroups.includes(group))) return;
+  throw refusal(`other groups have to be restored with it. ${showSet(groups)}`);
+}
+
+/** Throws if the original set had other groups, but not this one. */
+function requireGroupOfSet(all: readonly Backup[], wish: Wish): void {
+  const ofSet = all.filter(
+    ({ id, group }) => isSameSet(group, wish.group) && id === (wish.id || id),
   );
+  const base = ofSet.findLast(({ timeMs }) => timeMs <= (parseTime(wish.until) ?? timeMs));
+  if (wish.setGroups.length === 0 || base === undefined) return;
+  if (ofSet.some(({ id, group }) => id !== base.id || group === wish.group)) return;
+  throw refusal(`there is no backup of it. ${showSet(groupsOfSet(all, wish, base))}`);
+}
+
+/**
+ * The groups that the set had at the time of `base`. A group whose backups ended earlier may have been
+ * removed, and would bring back deleted users and consumed messages. Or it was only down. So a restore of
+ * the last backups takes it if it is less than a day behind.
+ */
+function groupsOfSet(all: readonly Backup[], { until }: Wish, base: Backup): string[] {
+  const untilMs = parseTime(until);
+  const sinceMs = Math.min(base.followsMs, untilMs ?? base.timeMs - DAY_MS);
+  const ofSet = all.filter(({ id, group }) => id === base.id && isSameSet(group, base.group));
+  return [...Map.groupBy(ofSet, ({ group }) => group)]
+    .filter(([, backups]) => backups.some(({ timeMs }) => timeMs <= (untilMs ?? timeMs)))
+    .filter(([, backups]) => backups.some(({ timeMs }) => timeMs > sinceMs))
+    .map(([group]) => group);
+}
+
+function isSameSet(one: string, other: string): boolean {
+  return one.replace(INDEX, '') === other.replace(INDEX, '');
+}
+
+/** The operator reads this sentence at the end of a refusal, and starts these groups. */
+function showSet(groups: readonly string[]): string {
+  const indexes = groups.map((group) => Number(INDEX.exec(group)?.[0])).sort((a, b) => a - b);
+  return `The groups of its set are ${indexes.join(', ')}`;
 }
 
 function showWindows(backups: readonly Backup[]): string {

@@ -87,7 +87,7 @@ test('a restore must name every group that the set had at that time', () => {
     ...of('other-0', 30, 40),
   ];
   const wish = { cluster: 'shop', id: '', group: 'main-0', until: new Date(35).toISOString() };
-  expect(() => choose(all, { ...wish, setGroups: ['main-0'] })).toThrow('also have main-1. Raise');
+  expect(() => choose(all, { ...wish, setGroups: ['main-0'] })).toThrow(/set are 0, 1$/);
   const { otherGroups, top } = choose(all, { ...wish, setGroups: ['main-0', 'main-1'] });
   expect([top.timeMs, otherGroups]).toEqual([40, ['main-2', 'other-0']]);
 });

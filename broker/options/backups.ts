@@ -105,7 +105,7 @@ export const restoring = {
   }),
   restoreSetGroups: text({
     fallback: '',
-    doc: 'All groups of the broker set that are restored or left out on purpose, separated by `;`. If the backups have another group of that set, the restore is refused.',
+    doc: 'All groups of the broker set that are restored or left out on purpose, separated by `;`. If the backups have another group of that set, the restore is refused, and the message names the groups.',
   }),
   retentionStartsAt: time({
     doc: 'Older messages expire as if they were stored at this time. Set it to the time of a restore.',

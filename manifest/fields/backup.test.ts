@@ -34,22 +34,25 @@ function setsOf(spec: object) {
 test('sets get the fields of their cluster, unless they have their own', () => {
   const own = {
     name: 'renamed',
-    groups: 2,
-    retire: [0],
     backup: { s3: { ...s3, bucket: 'other', addressing: 'VirtualHost' } },
     restore: { ...restore, groupPrefix: 'former' },
   };
   const [main, renamed] = setsOf({ backup: { s3 }, restore, brokerSets: [{ name: 'main' }, own] });
   const options = [main, renamed].map(
-    (set) => set && { ...backupProperties(set.spec, 'id'), ...restoreProperties(set.spec, 1) },
+    (set) =>
+      set && { ...backupProperties(set.spec, 'id'), ...restoreProperties(set.spec, 1, [0, 1]) },
   );
   expect(options).toMatchObject([
-    { backupBucket: 'mq', restoreGroup: 'shop-main-1', restoreSetGroups: 'shop-main-0' },
+    {
+      backupBucket: 'mq',
+      restoreGroup: 'shop-main-1',
+      restoreSetGroups: 'shop-main-0;shop-main-1',
+    },
     {
       backupBucket: 'other',
       backupVirtualHost: 'true',
       restoreGroup: 'former-1',
-      restoreSetGroups: 'former-1;former-2;former-0',
+      restoreSetGroups: 'former-0;former-1',
     },
   ]);
 });
@@ -64,7 +67,7 @@ function podOf(spec: object) {
     const mount = container?.volumeMounts.find(({ mountPath }) => mountPath === path);
     return pod?.volumes.find(({ name }) => name === mount?.name);
   };
-  const options = { ...backupProperties(set.spec, 'id'), ...restoreProperties(set.spec, 0) };
+  const options = { ...backupProperties(set.spec, 'id'), ...restoreProperties(set.spec, 0, [0]) };
   return { pod, container, options, volumeAt };
 }
 
@@ -97,12 +100,12 @@ test('pods have the Secrets where the options name them, and start without them'
   expect(container?.startupProbe).toMatchObject({ periodSeconds: 1, failureThreshold: 86_400 });
 });
 
-test('`restore` can be corrected or removed, but not added', () => {
+test('`restore` can be corrected, removed and put back', () => {
   const { forbidden } = kinds.RocketMQCluster;
   const [plain, restored] = [clusterOf({}), clusterOf({ restore })];
   expect(forbidden(clusterOf({ restore: { ...restore, id: 'one' } }), restored)).toEqual([]);
   expect(forbidden(plain, restored)).toEqual([]);
-  expect(forbidden(restored, plain)).toMatchObject([{ path: 'spec.restore' }]);
+  expect(forbidden(restored, plain)).toEqual([]);
 });
 
 test.each([

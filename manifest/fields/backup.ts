@@ -1,7 +1,7 @@
 /** `backup` and `restore`: scheduled backups in S3-compatible storage, and a new cluster from them. */
 import Type, { type Static } from 'typebox';
 import { block } from '../schema/block.ts';
-import type { TransitionRule, UnimplementedField } from '../schema/rule.ts';
+import type { UnimplementedField } from '../schema/rule.ts';
 import { dnsLabel, duration, integer } from '../schema/scalars.ts';
 import { s3Block, text } from './bucket.ts';
 
@@ -79,7 +79,8 @@ const restoreFields = () => ({
   ),
 });
 
-const RESTORE = 'The backups that the first groups begin with. It cannot be added later.';
+const RESTORE =
+  'The backups that a new set begins with, with all their groups. Groups that exist stay as they are.';
 
 export const clusterRestoreBlock = () =>
   Type.Optional(block(restoreFields(), { description: RESTORE }));
@@ -103,17 +104,6 @@ export const restoreBlock = () =>
 export interface BackupSpecs {
   readonly backup?: Static<ReturnType<typeof backupBlock>>;
   readonly restore?: Static<ReturnType<typeof restoreBlock>>;
-}
-
-export function restoreTransition<
-  Spec extends { readonly restore?: unknown },
->(): TransitionRule<Spec> {
-  return {
-    path: 'spec.restore',
-    cel: 'has(oldSelf.restore) || !has(self.restore)',
-    holds: (now, before) => before.spec.restore !== undefined || now.spec.restore === undefined,
-    message: 'it cannot be added to brokers that exist: restore into a new cluster',
-  };
 }
 
 export const backupsUnimplemented: readonly UnimplementedField[] = [

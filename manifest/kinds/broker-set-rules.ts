@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { authRule, authTransition } from '../fields/access.ts';
-import { backupsUnimplemented, restoreTransition } from '../fields/backup.ts';
+import { backupsUnimplemented } from '../fields/backup.ts';
 import { bucketRules } from '../fields/bucket.ts';
 import { overrideRules, type ReservedKeys, reservedRule } from '../fields/role-config.ts';
 import {
@@ -239,7 +239,6 @@ export const brokerSetTransitions: readonly TransitionRule<BrokerSetSpec>[] = [
       'it cannot change with `election: DLedger`: add a set with the other number, and drain this one',
   },
   ...storageTransitions<BrokerSetSpec>(),
-  restoreTransition<BrokerSetSpec>(),
   authTransition<BrokerSetSpec>(),
 ];
 

@@ -180,6 +180,13 @@ export function activeGroups({
   return indexes;
 }
 
+/** The spec whose `activeGroups` are `indexes`. */
+export function withGroups(spec: BrokerSetSpec, indexes: readonly number[]): BrokerSetSpec {
+  const below = Array.from({ length: Math.max(0, ...indexes) }, (_, index) => index);
+  const retire = below.filter((index) => !indexes.includes(index));
+  return { ...spec, groups: new Set(indexes).size, retire };
+}
+
 export function clusterName({ metadata, spec }: Named<BrokerSetSpec>): string {
   return spec.clusterName ?? metadata.name;
 }

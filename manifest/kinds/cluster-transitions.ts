@@ -8,7 +8,6 @@
  */
 
 import type { TSchema } from 'typebox';
-import { restoreTransition } from '../fields/backup.ts';
 import { withDefaults } from '../schema/check.ts';
 import { requireBytes } from '../schema/quantity.ts';
 import type { Named, TransitionRule } from '../schema/rule.ts';
@@ -92,7 +91,6 @@ const dledgerReplicasRule: ComponentRule = {
 };
 
 export const clusterTransitions: readonly TransitionRule<ClusterSpec>[] = [
-  restoreTransition<ClusterSpec>(),
   ...siteTransitions,
   ...storageRules(nameServerSpec, false).map((rule) => ofServers(rule, 'nameServer', 'NameServer')),
   ...storageRules(controllerSpec).map((rule) => ofServers(rule, 'controller', 'Controller')),

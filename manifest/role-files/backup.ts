@@ -1,6 +1,5 @@
 /** The options that follow from `backup` and `restore` of a BrokerSet. Pure. */
 import type { BackupSpecs } from '../fields/backup.ts';
-import { activeGroups, type BrokerSetSpec } from '../kinds/broker-set.ts';
 import { bucketProperties, given } from './buckets.ts';
 import type { Properties } from './key-table.ts';
 
@@ -20,8 +19,15 @@ export function backupProperties({ backup }: BackupSpecs, id: string): Propertie
   });
 }
 
-/** The restore options of group `index`. They apply until the group's first broker has started. */
-export function restoreProperties(spec: BrokerSetSpec, index: number): Properties {
+/**
+ * The restore options of group `index`. They apply until the group's first broker has started. `named` has
+ * the indexes of the groups that are restored, or left out on purpose.
+ */
+export function restoreProperties(
+  spec: BackupSpecs,
+  index: number,
+  named: readonly number[],
+): Properties {
   const { restore } = spec;
   if (restore === undefined) return {};
   return given({
@@ -30,17 +36,11 @@ export function restoreProperties(spec: BrokerSetSpec, index: number): Propertie
     restoreId: restore.id,
     restoreGroup: backedUpName(restore, index),
     restoreUntil: restore.until,
-    restoreSetGroups: restoredGroups(spec).join(';'),
+    restoreSetGroups: named.map((one) => backedUpName(restore, one)).join(';'),
   });
 }
 
-/** The names that this set's groups have in the backups. Includes retired groups (not restored). */
-export function restoredGroups(spec: BrokerSetSpec): string[] {
-  const { restore, retire } = spec;
-  return restore ? [...activeGroups(spec), ...retire].map((it) => backedUpName(restore, it)) : [];
-}
-
-function backedUpName(restore: NonNullable<BackupSpecs['restore']>, index: number): string {
+export function backedUpName(restore: NonNullable<BackupSpecs['restore']>, index: number): string {
   return `${restore.groupPrefix ?? restore.cluster}-${index}`;
 }
 

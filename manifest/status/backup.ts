@@ -26,8 +26,9 @@ const backupCheck = block(
   { description: 'The last check of the backups.' },
 );
 
-const groupRestore = oneOf(['Restoring', 'Restored', 'Skipped'], {
-  description: 'With `restore`, for the first groups. Skipped: it had volumes already.',
+const groupRestore = oneOf(['Restoring', 'Restored', 'Skipped', 'Empty'], {
+  description:
+    'For the first groups of a restore. Skipped: it had volumes already. Empty: it has no backup.',
 });
 
 export const groupBackupFields = {
@@ -47,9 +48,20 @@ const summary = block(
   { description: 'Present with `backup`.' },
 );
 
+const restore = block(
+  {
+    groups: text('Indexes of the groups in the backups. The set runs them too.', 512),
+    insteadOf: text('It does so while its spec asks for these indexes.', 512),
+    leftOut: text('Groups in the backups that no set has restored.', 8192),
+  },
+  { description: 'What a restore has found.' },
+);
+
+export const restoreStatus = () => Type.Optional(restore);
 export const backupSummary = () => Type.Optional(summary);
 
 export type GroupBackup = Static<typeof groupBackup>;
 export type BackupCheck = Static<typeof backupCheck>;
 export type GroupRestore = Static<typeof groupRestore>;
+export type RestoreStatus = Static<typeof restore>;
 export type BackupSummary = Static<typeof summary>;

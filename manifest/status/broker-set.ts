@@ -3,7 +3,7 @@
 import Type, { type Static } from 'typebox';
 import { block } from '../schema/block.ts';
 import { integer, listMap, oneOf, time } from '../schema/scalars.ts';
-import { backupSummary, groupBackupFields } from './backup.ts';
+import { backupSummary, groupBackupFields, restoreStatus } from './backup.ts';
 import { conditionList } from './conditions.ts';
 import {
   count,
@@ -186,6 +186,7 @@ export const brokerSetStatus = block({
   volumeFloor: volumeFloor(),
   diskFullIn: diskFullIn('the first group'),
   backup: backupSummary(),
+  restore: restoreStatus(),
   tiering: setTiering(),
   followed: followedGroups(),
   groupStatus: Type.Optional(

@@ -384,7 +384,7 @@ export const conditionTypes = {
   Restored: {
     doc: 'With `restore`: whether the groups have begun with the messages of the backups.',
     isAsked: true,
-    needsPerson: { Failed: 'ifLasting' },
+    needsPerson: { Failed: 'ifLasting', Partial: 'atOnce' },
     reasons: {
       Done: 'They have.',
       Partial: 'They have, but the backups have more groups. The message names these groups.',

@@ -5,8 +5,10 @@
  * Invariant: only the initial groups of a set are restored, each at most once. Until a group's first
  * broker has started, `broker.conf` has the restore options and the group has no other broker. So no
  * empty broker is elected. Later, an empty volume is filled from the group, not from the bucket.
+ * A group keeps its state while the spec lacks `restore`, so putting the field back restores nothing.
  */
 import {
+  activeGroups,
   type BackupCheck,
   type BrokerSetSpec,
   type BrokerSetStatus,
@@ -20,6 +22,13 @@ import {
 import type { BrokerFacts, ReplicaSet } from '../admin/mod.ts';
 import { controllerOf, type KubeObject } from '../kube/mod.ts';
 import type { ObservedUnit } from '../workload/unit.ts';
+import {
+  comesLater,
+  findRefusal,
+  hasRestoring,
+  isNewSet,
+  type RestoringSet,
+} from './restored-groups.ts';
 
 export interface Group extends Pick<ObservedUnit, 'name' | 'isWanted' | 'set' | 'claims'> {
   readonly index: number;
@@ -29,7 +38,7 @@ export interface Group extends Pick<ObservedUnit, 'name' | 'isWanted' | 'set' | 
   readonly brokers: readonly (Pick<ObservedUnit, 'name' | 'answers' | 'pod'> & {
     readonly facts: Pick<BrokerFacts, 'backup' | 'otherBackedUpGroups'> | undefined;
   })[];
-  /** Absent if the set has neither `backup` nor `restore`. */
+  /** Absent if the set has no `backup`, and never had `restore`. */
   readonly bucket?: GroupBucket;
   /** The last check of its backups; absent without `backup.check`. */
   readonly backupCheck?: BackupCheck;
@@ -48,7 +57,14 @@ export function holdsMessages({ isWanted, was }: Pick<Group, 'isWanted' | 'was'>
 }
 
 interface LiveSet extends KubeObject {
-  readonly status?: Pick<BrokerSetStatus, 'conditions' | 'followed' | 'groupStatus'>;
+  readonly status?: BrokerSetStatus;
+}
+
+/** `spec` as the set runs it, and as it is written. */
+export interface BucketSpecs {
+  readonly spec: BrokerSetSpec;
+  readonly written?: RestoringSet['spec'];
+  readonly others?: readonly RestoringSet[];
 }
 
 const ID_LENGTH = 8;
@@ -56,38 +72,56 @@ const ID_LENGTH = 8;
 export function withBuckets<G extends Group>(
   groups: readonly G[],
   object: LiveSet,
-  spec: BrokerSetSpec,
+  { spec, written = spec, others = [] }: BucketSpecs,
 ): readonly G[] {
-  if (spec.backup === undefined && spec.restore === undefined) return groups;
+  const { metadata, status } = object;
+  const hasRestore = spec.restore !== undefined || groups.some(({ was }) => was?.restore);
+  if (spec.backup === undefined && !hasRestore) return groups;
   // All sets of a cluster share this id. A cluster that is created again gets a new id.
-  const id = (controllerOf(object) ?? object.metadata).uid.slice(0, ID_LENGTH);
-  const { conditions = [], followed, groupStatus = [] } = object.status ?? {};
-  const isNew =
-    followed === undefined &&
-    groupStatus.length === 0 &&
-    !conditions.some(({ type }) => type === 'Restored');
-  // Groups that are added during a restore are restored too, as after a refusal for too few groups.
-  const isBeginning = isNew || groupStatus.some(({ restore }) => restore === 'Restoring');
+  const id = (controllerOf(object) ?? metadata).uid.slice(0, ID_LENGTH);
+  const first = spec.restore && firstStateOf(spec, status, others);
+  const named = [...activeGroups(spec), ...written.retire];
+  const startsLater =
+    Date.parse(spec.config['retentionStartsAt'] ?? '') > Date.parse(metadata.creationTimestamp);
   return groups.map((group) => {
-    const restore = spec.restore && restoreOf(group, isBeginning);
+    const restore = restoreOf(group, spec) ?? (first && (isUnused(group) ? first : 'Skipped'));
+    // A later group needs no such time: all of its messages are newer.
+    const hasOld = restore !== undefined && !startsLater;
     const properties = {
       ...backupProperties(spec, id),
-      ...(spec.restore && { retentionStartsAt: object.metadata.creationTimestamp }),
-      ...(restore === 'Restoring' && restoreProperties(spec, group.index)),
+      ...(hasOld && { retentionStartsAt: metadata.creationTimestamp }),
+      ...(restore === 'Restoring' && restoreProperties(spec, group.index, named)),
     };
     return { ...group, bucket: { id, restore, properties } };
   });
 }
 
-function restoreOf(group: Group, isBeginning: boolean): GroupRestore | undefined {
+/** The state in which a group begins now. Groups that are added during a restore are restored too. */
+function firstStateOf(
+  spec: BrokerSetSpec,
+  status: BrokerSetStatus | undefined,
+  others: readonly RestoringSet[],
+): GroupRestore | undefined {
+  if (hasRestoring(status)) return 'Restoring';
+  if (!isNewSet(status)) return undefined;
+  return comesLater(spec, others) ? 'Empty' : 'Restoring';
+}
+
+function restoreOf(group: Group, spec: BrokerSetSpec): GroupRestore | undefined {
   const { file, was } = group;
   const before = was?.restore;
-  if (before === 'Restored' || before === 'Skipped') return before;
-  if (file !== undefined && isRestoring(file)) return hasStarted(group) ? 'Restored' : 'Restoring';
+  if (before !== undefined && before !== 'Restoring') return before;
   // The status is written after `broker.conf`, so the status may be one step behind.
-  if (before === 'Restoring') return file || hasStarted(group) ? 'Restored' : 'Restoring';
-  if (!isBeginning) return undefined;
-  return isUnused(group) ? 'Restoring' : 'Skipped';
+  const isUnderWay = file === undefined ? before === 'Restoring' : isRestoring(file);
+  if (!isUnderWay && before === undefined) return undefined;
+  if (findRefusal(group)?.hasNoBackup) return 'Empty';
+  return isUnderWay ? progressOf(group, spec) : 'Restored';
+}
+
+/** Without `restore`, a person has given the restore up: see `findRestoreHold`. */
+function progressOf(group: Group, spec: BrokerSetSpec): GroupRestore {
+  if (hasStarted(group)) return 'Restored';
+  return spec.restore === undefined ? 'Empty' : 'Restoring';
 }
 
 /** Whether a broker of the group has run. A broker opens its port only after a complete restore. */

@@ -86,24 +86,6 @@ test.each<[GroupRestore, string, string, string]>([
   },
 );
 
-test('a restore names the groups in the backups that no set restores, also after a restart', () => {
-  const brokerSet = exampleSet({ restore: { s3, cluster: 'shop' } });
-  const shown = (answer: object, more: object = {}) => {
-    const groups = [{ ...groupOf(0, answer), bucket: { ...bucket, restore: 'Restored' as const } }];
-    return backupConditions({ brokerSet, groups, nowMs, ...more });
-  };
-  const others = { restoreOtherGroups: 'shop-logs-0;shop-old-0' };
-  const partial = shown(others, { restoredElsewhere: ['shop-logs-0'] });
-  expect(partial).toMatchObject([
-    { status: 'True', reason: 'Partial', message: expect.stringContaining('have shop-old-0, w') },
-  ]);
-  const conditions = stampConditions(partial, { generation: 1, nowMs });
-  expect(shown({}, { conditions })).toEqual(partial);
-  const restoredElsewhere = ['shop-logs-0', 'shop-old-0'];
-  expect(shown(others, { conditions, restoredElsewhere })).toMatchObject([{ reason: 'Done' }]);
-  expect(shown({ restoreOtherGroups: '' })).toMatchObject([{ reason: 'Done' }]);
-});
-
 test('a cluster sums up the sets that have backups', () => {
   const componentOf = (set: Parameters<typeof setBackupStatus>[0]) =>
     backupsOfComponent({

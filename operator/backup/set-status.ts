@@ -6,9 +6,9 @@ import type {
   GroupStatus,
   StatedCondition,
 } from '../../manifest/mod.ts';
-import type { Condition } from '../kube/mod.ts';
 import { checkedOf } from './check/report.ts';
 import { type Group, holdsMessages } from './groups.ts';
+import { findRefusal } from './restored-groups.ts';
 import { summaryOf, worstOf } from './summary.ts';
 
 /** The alert `GantryBackupOverdue` has the same limit. */
@@ -19,8 +19,7 @@ interface ObservedSet {
   readonly brokerSet: { readonly spec: Pick<BrokerSetSpec, 'backup' | 'restore'> };
   readonly groups: readonly Group[];
   readonly nowMs: number;
-  readonly restoredElsewhere?: readonly string[];
-  readonly conditions?: readonly Condition[];
+  readonly leftOut?: readonly string[];
 }
 
 export function groupBackupStatus(
@@ -110,41 +109,32 @@ const NOTHING_RESTORED: StatedCondition<'Restored'> = {
   message: 'none of the present groups began with a backup',
 };
 
-/**
- * Only a broker process that has restored a group knows which other groups the backups have. After all
- * such processes have ended, the previous condition is kept.
- */
-function leftOutOf(set: ObservedSet): StatedCondition<'Restored'>[] {
-  const partial = { type: 'Restored', status: 'True', reason: 'Partial' } as const;
-  const known = set.groups
-    .flatMap(({ brokers }) => brokers)
-    .find(({ facts }) => facts?.otherBackedUpGroups)?.facts?.otherBackedUpGroups;
-  if (known === undefined) {
-    const before = set.conditions?.find(({ reason }) => reason === partial.reason);
-    return before ? [{ ...partial, message: before.message }] : [];
-  }
-  const names = known.filter((name) => !set.restoredElsewhere?.includes(name)).join(', ');
-  const message = `the backups also have ${names}, which no broker set restored. If these groups were not removed on purpose, their messages are missing`;
-  return names === '' ? [] : [{ ...partial, message }];
+function leftOutOf({ leftOut = [] }: ObservedSet): StatedCondition<'Restored'>[] {
+  const message = `the backups also have ${leftOut.join(', ')}, which no broker set restored. To get their messages, add their set. If you do not need them, remove \`restore\``;
+  return leftOut.length > 0
+    ? [{ type: 'Restored', status: 'True', reason: 'Partial', message }]
+    : [];
 }
 
-function restoredOf({ name, bucket, brokers: [first] }: Group): StatedCondition<'Restored'>[] {
+function restoredOf(group: Group): StatedCondition<'Restored'>[] {
+  const { name, bucket } = group;
   const type = 'Restored';
   switch (bucket?.restore) {
     case undefined:
       return [];
     case 'Restored':
       return [{ type, status: 'True', reason: 'Done', message: 'the groups are restored' }];
+    case 'Empty':
+      return [{ type, status: 'True', reason: 'Done', message: `${name} has begun empty` }];
     case 'Skipped': {
       const message = `${name} is not restored, because it has volumes from before. If these have the data that you want, remove \`restore\`. Otherwise use another name for the cluster, or delete the cluster and its claims first`;
       return [{ type, status: 'False', reason: 'Skipped', message }];
     }
     case 'Restoring': {
-      // The pod's status contains the last lines of the broker's output.
-      const [message] = /Cannot restore group .*/.exec(first?.pod?.trouble?.message ?? '') ?? [];
-      return message === undefined
+      const refusal = findRefusal(group);
+      return refusal === undefined || refusal.indexes !== undefined
         ? [{ type, status: 'False', reason: 'Restoring', message: `${name} is being restored` }]
-        : [{ type, status: 'False', reason: 'Failed', message }];
+        : [{ type, status: 'False', reason: 'Failed', message: refusal.message }];
     }
   }
 }

@@ -82,6 +82,10 @@ async function actOnSet(action: SetAction, acting: Acting): Promise<void> {
       return;
     case 'RemoveGroup':
       return removeGroup(action.group, acting);
+    case 'RetryRestore': {
+      const key = { namespace: acting.object.metadata.namespace, name: action.pod };
+      return acting.context.client.remove(resources.pods, key, { uid: action.uid });
+    }
     case 'RemoveBroker':
     case 'StopGroup':
       // Nothing to do here: applying the group with fewer pods removes the broker.

@@ -2,6 +2,7 @@
  * The actions of a broker set's plan, as data: tests assert on them, `act.ts` carries them out.
  * Each is idempotent, and the next observation shows whether it was done.
  */
+import type { RetryRestore } from '../backup/restored-groups.ts';
 import type {
   DisruptiveUnitAction,
   QuietUnitAction,
@@ -21,7 +22,8 @@ export type QuietAction =
   | MarkClaim
   | MarkDrained
   | MarkInSync
-  | MarkTierId;
+  | MarkTierId
+  | RetryRestore;
 
 /** An action that removes something that clients may be using. At most one runs per reconcile. */
 export type DisruptiveAction =
@@ -43,6 +45,7 @@ const ofSet: Readonly<Record<SetAction['kind'], true>> = {
   MarkTierId: true,
   RemoveBroker: true,
   RemoveGroup: true,
+  RetryRestore: true,
   StopGroup: true,
 };
 

@@ -9,8 +9,10 @@ import {
   groupPrefix,
   isDledger,
   labels,
+  readObject,
 } from '../../manifest/mod.ts';
 import { holdsMessages, withBuckets } from '../backup/groups.ts';
+import { listLeftOut, nextRestore } from '../backup/restored-groups.ts';
 import { type Context, controllerOf, type KubeObject, resources } from '../kube/mod.ts';
 import type { ClaimFacts } from '../workload/claim-facts.ts';
 import {
@@ -42,8 +44,15 @@ import {
 } from './broker-queries.ts';
 import { brokerDataOwner } from './claim-owners.ts';
 import { type LostPodFacts, lostPodUid } from './lost-pods.ts';
-import { type GroupObjects, groupOf, hasObjects, type Observed, specOf } from './observed.ts';
-import { hasStayingSet, type LiveBrokerSet, restoredByOtherSets } from './other-sets.ts';
+import {
+  type GroupObjects,
+  groupOf,
+  hasObjects,
+  type Observed,
+  type ObservedGroup,
+  specOf,
+} from './observed.ts';
+import { hasStayingSet, type LiveBrokerSet, readOtherSets } from './other-sets.ts';
 import { withReplicas } from './replication.ts';
 import { areControllersRolling } from './rolling-controllers.ts';
 import { inheritedGroups, observeSite, queryPeer, queryPeerSite } from './site.ts';
@@ -81,7 +90,7 @@ export async function observe(
     const withElection = await queryElection(await queryPeer(whole, queried), leader, queried);
     return queryPeerSite(withElection, queried);
   });
-  const withOptions = withBuckets(await Promise.all(running), object, brokerSet.spec);
+  const { withOptions, restore, leftOut } = observeBuckets(await Promise.all(running), queried);
   const site = observeSite(withOptions, queried);
   const groups = site?.isFollowing
     ? withOptions
@@ -94,9 +103,8 @@ export async function observe(
     groups: await queryLeftoverUsers({ groups, otherGroups }, queried),
     otherGroups,
     hasOtherSet: hasStayingSet(object, brokerSet, context.caches),
-    ...(brokerSet.spec.restore && {
-      restoredElsewhere: restoredByOtherSets(object, brokerSet, context.caches),
-    }),
+    restore,
+    leftOut,
     nowMs: context.clock.wallMs(),
     version: context.version,
     nameServers: findNameServers(brokerSet.spec.nameServers, brokerSet.metadata.namespace, context),
@@ -108,6 +116,17 @@ export async function observe(
     isExpandable: await findGrowable(groups, brokerSet.spec.storage, context),
     conditions: object.status?.conditions ?? [],
   };
+}
+
+function observeBuckets(groups: readonly ObservedGroup[], queried: QueriedSet) {
+  const { object, brokerSet, context } = queried;
+  const { spec } = brokerSet;
+  const read = readObject('BrokerSet', object);
+  const written = 'manifest' in read ? read.manifest.spec : spec;
+  const others = spec.restore ? readOtherSets(object, brokerSet, context.caches) : [];
+  const restore = nextRestore({ spec: written, status: object.status }, groups, others);
+  const withOptions = withBuckets(groups, object, { spec, written, others });
+  return { withOptions, restore, leftOut: listLeftOut(restore, others) };
 }
 
 /** Indexes of the groups that are wanted, are in the status, or have any object besides a claim. */

@@ -71,7 +71,7 @@ export interface ObservedGroup extends ObservedUnit {
   /** Queried only for a returning group. */
   readonly leftoverUsers?: readonly string[] | undefined;
   readonly was: GroupStatus | undefined;
-  /** Present only if the spec has `backup` or `restore`. */
+  /** Absent if the set has no `backup`, and never had `restore`. */
   readonly bucket?: GroupBucket;
   /** Present only if there is a second site. At a standby, the elected broker counts as master. */
   readonly site?: BrokerSite | undefined;
@@ -141,8 +141,10 @@ export interface Observed {
   readonly otherGroups: readonly OtherGroup[];
   /** Whether another set of the cluster stays, and is to have groups. */
   readonly hasOtherSet?: boolean;
-  /** With `restore`: the groups in the backups that the cluster's other sets restore. */
-  readonly restoredElsewhere?: readonly string[];
+  /** The next `status.restore`. */
+  readonly restore?: BrokerSetStatus['restore'];
+  /** The groups in the backups that no set restores. */
+  readonly leftOut?: readonly string[];
   /** Whether the storage class lets volumes grow. */
   readonly isExpandable: boolean | undefined;
   readonly conditions: readonly Condition[];

@@ -5,8 +5,8 @@ import {
   type BrokerSetStatus,
   clusterName,
   readObject,
-  restoredGroups,
 } from '../../manifest/mod.ts';
+import type { RestoringSet } from '../backup/restored-groups.ts';
 import { type Caches, type KubeObject, resources } from '../kube/mod.ts';
 
 export interface LiveBrokerSet extends KubeObject {
@@ -36,11 +36,11 @@ export function hasStayingSet(...own: Parameters<typeof otherSetsOf>): boolean {
   });
 }
 
-/** The groups in the backups that the cluster's other sets restore. */
-export function restoredByOtherSets(...own: Parameters<typeof otherSetsOf>): string[] {
+/** The other sets as they are written. */
+export function readOtherSets(...own: Parameters<typeof otherSetsOf>): RestoringSet[] {
   return otherSetsOf(...own).flatMap((other) => {
     const read = readObject('BrokerSet', other);
-    return 'manifest' in read ? restoredGroups(read.manifest.spec) : [];
+    return 'manifest' in read ? [{ spec: read.manifest.spec, status: other.status }] : [];
   });
 }
 

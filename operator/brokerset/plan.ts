@@ -18,6 +18,7 @@ import {
   parseDurationMs,
 } from '../../manifest/mod.ts';
 import { holdsMessages } from '../backup/groups.ts';
+import { restoreRetries, withoutAnsweredRefusal } from '../backup/restored-groups.ts';
 import type { Stall } from '../kube/mod.ts';
 import { approvalCommand, isApproved } from '../workload/approvals.ts';
 import type { HeldGate } from '../workload/gates.ts';
@@ -123,6 +124,7 @@ export function plan(observed: Observed, keys: KeyTable): Plan {
           ...inSyncMarks(observed),
           ...claimMarks(observed, replicas),
           ...tierMarks(observed),
+          ...restoreRetries(groups),
           ...quietActions(units, settingsPlans),
           ...(scaling.copy === undefined ? [] : [scaling.copy]),
           ...scaling.readers,
@@ -142,7 +144,9 @@ export function plan(observed: Observed, keys: KeyTable): Plan {
 function planBrokers(observed: Observed, scaling: ScalingPlan, replicas: ReplicaPlan): UnitPlan {
   const { brokerSet, groups, version } = observed;
   const { update } = brokerSet.spec;
-  const expected = groups.flatMap((group) => expectedBrokers(group, replicas));
+  const expected = groups
+    .flatMap((group) => expectedBrokers(group, replicas))
+    .map(withoutAnsweredRefusal);
   const gates = groups.flatMap((group) =>
     group.brokers.map((broker) => {
       const held = [

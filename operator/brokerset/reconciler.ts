@@ -9,6 +9,7 @@ import {
   readObject,
 } from '../../manifest/mod.ts';
 import { keepChecks } from '../backup/check/keep.ts';
+import { findRestoreHold, withRestoredGroups } from '../backup/restored-groups.ts';
 import {
   type Context,
   type Follow,
@@ -138,9 +139,14 @@ const kind: WorkloadKind<LiveBrokerSet, BrokerSet, Observed, Plan, Action, Broke
     const read = readObject('BrokerSet', object);
     const isDeleting = object.metadata.deletionTimestamp !== undefined;
     if (!('manifest' in read)) return read;
-    const hold = findTieringHold(read.manifest, object.status);
+    const hold =
+      findTieringHold(read.manifest, object.status) ??
+      (isDeleting ? undefined : findRestoreHold(read.manifest, object.status));
     if (hold !== undefined) return hold;
-    const manifest = withFollowedGroups(read.manifest, object.status?.followed);
+    const manifest = withFollowedGroups(
+      withRestoredGroups(read.manifest, object.status),
+      object.status?.followed,
+    );
     return { manifest: isDeleting ? withoutGroups(manifest) : manifest };
   },
   observe,

@@ -40,6 +40,7 @@ export function statusOf(facts: StatusFacts): BrokerSetStatus {
     ...(masters.length > 0 && { masters: masters.join(',').slice(0, MASTERS_CHARACTERS_MAX) }),
     ...firstFull(groups),
     ...setBackupStatus(observed),
+    ...(observed.restore && { restore: observed.restore }),
     ...setTieringStatus(observed),
     ...(followed && { followed }),
     groupStatus: groups.map((group) => groupStatus(group, facts)),

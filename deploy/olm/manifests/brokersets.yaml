@@ -1363,10 +1363,6 @@ spec:
                   message: "it cannot change without moving the data: name the new class and set `storage.migrate: true`"
                   reason: FieldValueForbidden
                   fieldPath: .storage.storageClassName
-                - rule: has(oldSelf.restore) || !has(self.restore)
-                  message: "it cannot be added to brokers that exist: restore into a new cluster"
-                  reason: FieldValueForbidden
-                  fieldPath: .restore
                 - rule: "!has(oldSelf.auth.enabled) || !oldSelf.auth.enabled || has(self.auth.enabled)"
                   message: "it cannot be removed while it is true: write false to serve everybody"
                   reason: FieldValueForbidden
@@ -1509,6 +1505,18 @@ spec:
                       type: string
                       format: date-time
                       maxLength: 40
+                restore:
+                  type: object
+                  properties:
+                    groups:
+                      type: string
+                      maxLength: 512
+                    insteadOf:
+                      type: string
+                      maxLength: 512
+                    leftOut:
+                      type: string
+                      maxLength: 8192
                 tiering:
                   type: object
                   properties:
@@ -1807,6 +1815,7 @@ spec:
                           - Restoring
                           - Restored
                           - Skipped
+                          - Empty
                       tiering:
                         type: object
                         properties:
@@ -2506,7 +2515,7 @@ spec:
                     - s3
                 restore:
                   type: object
-                  description: The backups that the first groups begin with. It cannot be added later.
+                  description: The backups that a new set begins with, with all their groups. Groups that exist stay as they are.
                   properties:
                     s3:
                       type: object
@@ -3533,10 +3542,6 @@ spec:
                   message: "it cannot change without moving the data: name the new class and set `storage.migrate: true`"
                   reason: FieldValueForbidden
                   fieldPath: .storage.storageClassName
-                - rule: has(oldSelf.restore) || !has(self.restore)
-                  message: "it cannot be added to brokers that exist: restore into a new cluster"
-                  reason: FieldValueForbidden
-                  fieldPath: .restore
                 - rule: "!has(oldSelf.auth.enabled) || !oldSelf.auth.enabled || has(self.auth.enabled)"
                   message: "it cannot be removed while it is true: write false to serve everybody"
                   reason: FieldValueForbidden
@@ -3709,6 +3714,22 @@ spec:
                       description: Every time from this one to `lastAt` can be restored in all groups.
                       format: date-time
                       maxLength: 40
+                restore:
+                  type: object
+                  description: What a restore has found.
+                  properties:
+                    groups:
+                      type: string
+                      description: Indexes of the groups in the backups. The set runs them too.
+                      maxLength: 512
+                    insteadOf:
+                      type: string
+                      description: It does so while its spec asks for these indexes.
+                      maxLength: 512
+                    leftOut:
+                      type: string
+                      description: Groups in the backups that no set has restored.
+                      maxLength: 8192
                 tiering:
                   type: object
                   description: The sums of the groups that use tiered storage.
@@ -4065,11 +4086,12 @@ spec:
                           - result
                       restore:
                         type: string
-                        description: "With `restore`, for the first groups. Skipped: it had volumes already."
+                        description: "For the first groups of a restore. Skipped: it had volumes already. Empty: it has no backup."
                         enum:
                           - Restoring
                           - Restored
                           - Skipped
+                          - Empty
                       tiering:
                         type: object
                         description: Present while its master uses tiered storage.

@@ -12,6 +12,7 @@ import {
   type BrokerSetStatus,
   PERMISSIONS,
   type WriteAccess,
+  withGroups,
   writeAccessOf,
 } from '../../../manifest/mod.ts';
 import { type Approver, approvalCommand, isApproved } from '../../workload/approvals.ts';
@@ -28,10 +29,7 @@ export function withFollowedGroups(brokerSet: BrokerSet, followed: Followed): Br
   const { spec } = brokerSet;
   if (followed === undefined) return brokerSet;
   if (!followed.isCurrent && followed.insteadOf !== activeGroups(spec).join()) return brokerSet;
-  const { indexes = [] } = followed;
-  const below = Array.from({ length: Math.max(0, ...indexes) }, (_, index) => index);
-  const retire = below.filter((index) => !indexes.includes(index));
-  return { ...brokerSet, spec: { ...spec, groups: indexes.length, retire } };
+  return { ...brokerSet, spec: withGroups(spec, followed.indexes ?? []) };
 }
 
 /** Computes `status.followed`, the groups adopted from the primary, for the next reconcile to read. */

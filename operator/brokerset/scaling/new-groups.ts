@@ -4,6 +4,7 @@ import {
   type BrokerSetSpec,
   type BrokerSetStatus,
   inSyncReplicas,
+  isRestoring,
   type WriteAccess,
   writeAccessOf,
 } from '../../../manifest/mod.ts';
@@ -23,6 +24,13 @@ export function accessOf(group: ObservedGroup, facts: ScalingFacts): WriteAccess
 }
 
 function accessUntilFilled(group: ObservedGroup, facts: ScalingFacts): WriteAccess {
+  // A restored group has its own topics. One that turns out to have no backup needs those of the others.
+  if (group.bucket?.restore === 'Restoring') return 'Open';
+  if (group.bucket?.restore === 'Empty' && isRestoring(group.file ?? {})) return 'Closed';
+  return accessOfNew(group, facts);
+}
+
+function accessOfNew(group: ObservedGroup, facts: ScalingFacts): WriteAccess {
   const isNew = group.file === undefined && group.set === undefined;
   const isUnfilled = isUnopened(group);
   // The ConfigMap is created first. So if only the StatefulSet exists, the group was opened before.

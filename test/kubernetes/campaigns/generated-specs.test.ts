@@ -43,7 +43,7 @@ const forbidden: Partial<Record<Plural, RegExp>> = {
     /\.overrides\.pod\.(?:metadata\.labels|spec\.containers)$/,
     /^tls\.issuer\.(?:secretName|issuerRef\..*)$/,
     /\.storage\.(?:storageClassName|ephemeral\..*)$/,
-    /\]\.groupPrefix$|^restore\./,
+    /\]\.groupPrefix$/,
     // These blocks need further fields, or a secured cluster.
     /^(?:auth\.issuers|dashboard\.oidc|external|site)\b/,
     /^brokerSets\[\]\.(?:backup|restore|tiering)\.(?!s3\.)/,
@@ -51,7 +51,7 @@ const forbidden: Partial<Record<Plural, RegExp>> = {
   nameservers:
     /^(?:tls\.mode|auth\.enabled|storage\.(?:storageClassName|ephemeral\..*)|overrides\.pod\..*)$/,
   brokersets:
-    /^(?:storage\.(?:storageClassName|ephemeral\..*)|overrides\.pod\..*|tls\.mode|auth\.enabled|clusterName|groupPrefix|replicas|nameServers\.addresses|(?:restore|site)\..*)$/,
+    /^(?:storage\.(?:storageClassName|ephemeral\..*)|overrides\.pod\..*|tls\.mode|auth\.enabled|clusterName|groupPrefix|replicas|nameServers\.addresses|site\..*)$/,
   topics:
     /^(?:clusterRef\..*|topicName|messageType|queues\.write|compacted|liteExpirationMinutes)$/,
   consumergroups: /^(?:clusterRef\..*|groupName|lite\.resetOnTakeover)$/,

@@ -6,7 +6,7 @@
  * Every change causes a check of all objects, so a missed change is noticed at the next check.
  */
 import { join } from 'node:path';
-import type { Machine } from '../../../local/mod.ts';
+import { type Machine, StateFolder } from '../../../local/mod.ts';
 import { type KubeApi, KubeApiError, type KubeObject } from '../kube-api.ts';
 import { containerProcess, type Surroundings, volumesOf } from './container.ts';
 import { HEARTBEAT_MS, ignoring, NodeObject } from './node-object.ts';
@@ -157,12 +157,13 @@ export class Kubelet {
     const { uid, namespace = '', name } = pod.metadata;
     const known = this.#runners.get(uid);
     if (known !== undefined) return known;
-    const { api, node, seed } = this.#options;
+    const { api, folder, node, seed } = this.#options;
     const runner = new PodRunner(pod, {
       api,
       node,
       address: podAddress(seed, namespace, name),
       machine: this.#machine(namespace),
+      log: new StateFolder(join(folder, node), namespace).log(name),
       process: (one) => containerProcess(one, this.#surroundings()),
       mounted: (one) => this.#mounted(one),
       onError: this.#options.onError,

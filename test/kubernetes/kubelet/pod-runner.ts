@@ -18,6 +18,8 @@ export interface PodRunnerParts {
   readonly machine: Machine;
   readonly node: string;
   readonly address: string;
+  /** The file with the output of the pod's processes. */
+  readonly log: string;
   /** The pod's process with the current files. Throws `NotStartable` if it cannot run yet. */
   readonly process: (pod: KubeObject) => LocalProcess;
   /** Called once, before the first start. */
@@ -34,6 +36,7 @@ export class PodRunner {
   #waiting: Observed['waiting'] = { reason: 'ContainerCreating', message: '' };
   #startedAt = '';
   #endedAt = '';
+  #lastOutput = '';
   #reported = '';
   #reporting: Promise<void> = Promise.resolve();
   #isEnding = false;
@@ -91,6 +94,7 @@ export class PodRunner {
         const now = new Date().toISOString();
         if (state === 'starting') this.#startedAt = now;
         if (state === 'waiting' || state === 'stopped') this.#endedAt = now;
+        if (state === 'waiting') this.#lastOutput = this.#readOutput();
         this.#report();
       });
       this.#process.start();
@@ -98,6 +102,13 @@ export class PodRunner {
       const reason = error instanceof NotStartable ? error.reason : 'CreateContainerConfigError';
       this.#waiting = { reason, message: error instanceof Error ? error.message : String(error) };
     }
+  }
+
+  /** As much as a kubelet takes for `FallbackToLogsOnError`. */
+  #readOutput(): string {
+    const { log } = this.#parts;
+    const from = this.#process?.status().logBefore;
+    return existsSync(log) ? readFileSync(log).subarray(from).toString().slice(-2048) : '';
   }
 
   /** Reports ErrImagePull first and then a back-off, like a kubelet. */
@@ -154,6 +165,7 @@ export class PodRunner {
       restarts: status?.restarts ?? 0,
       delayMs: status?.delayMs ?? 0,
       lastExit: status?.lastExit,
+      lastOutput: this.#lastOutput,
       waiting: this.#waiting,
       startedAt: this.#startedAt,
       endedAt: this.#endedAt,

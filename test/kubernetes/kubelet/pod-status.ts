@@ -7,6 +7,8 @@ export interface Observed {
   readonly restarts: number;
   readonly delayMs: number;
   readonly lastExit: Exit | undefined;
+  /** The last output of the process, if it has failed. */
+  readonly lastOutput: string;
   /** Why there is no process yet. */
   readonly waiting: { readonly reason: string; readonly message: string } | undefined;
   readonly startedAt: string;
@@ -53,6 +55,7 @@ function containerStatus(
   const terminated = {
     exitCode,
     reason: exitCode === 0 ? 'Completed' : 'Error',
+    ...(exitCode !== 0 && observed.lastOutput !== '' && { message: observed.lastOutput }),
     startedAt,
     finishedAt: endedAt,
   };

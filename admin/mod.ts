@@ -1,5 +1,6 @@
 export { resourceOf } from '../access/mod.ts';
 export { describeCause, generationOf, REMOVAL_SHOWN_MS } from '../protocol/bodies/mod.ts';
+export { describeRestoreRoom, findRestoreRoom } from '../protocol/mod.ts';
 export { AdminError, type AdminErrorCode } from './admin-error.ts';
 export { type LoadResult, runLoad, STAMP_BYTES } from './bench/load.ts';
 export {

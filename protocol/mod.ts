@@ -198,6 +198,7 @@ export {
 } from './rebalance/queue-allocation.ts';
 export * from './requests/mod.ts';
 export { ANY_EPOCH } from './requests/operations.ts';
+export { describeRestoreRoom, findRestoreRoom } from './restore-room.ts';
 export { HeaderScan, HeaderScans } from './scanning/header-scan.ts';
 export { NamedFields } from './scanning/named-fields.ts';
 export { type PartCheck, ScannedSignature, SigningKey } from './scanning/scanned-signature.ts';

@@ -1,7 +1,7 @@
 /** New brokers begin with the backups in a bucket. */
 import { describe, expect, test } from 'vitest';
 import { BucketError } from '../../bucket/mod.ts';
-import { decodeRecords, responseCodes } from '../../protocol/mod.ts';
+import { decodeRecords, findRestoreRoom, responseCodes } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { STORE } from '../../simulation/clusters/servers.ts';
 import { LOG_FILE_BYTES } from '../../simulation/life/cluster.ts';
@@ -292,6 +292,24 @@ describe('an interrupted restore', () => {
     const copy = await world.startAlone(world.restoring(untilMs), host);
     expect(await world.read(copy)).toEqual(all.filter(({ storeMs }) => storeMs <= untilMs));
   });
+});
+
+test.each([
+  ['the newest backup', false],
+  ['a time between two backups', true],
+])('a disk that is too small for %s is told a size that is enough', async (_, isBetween) => {
+  const { world, host } = await backedUp();
+  const untilMs = isBetween ? (await world.read(host)).at(-1)?.storeMs : undefined;
+  const settings = [...world.restoring(untilMs), `mappedFileSizeCommitLog=${LOG_FILE_BYTES}`];
+  const restoreOn = (diskBytes = 0): Promise<string> => {
+    const runtime = world.simulation.host(`disk-${diskBytes}`, { diskBytes }).boot();
+    const open = async () => world.bucket.openedBy('restore', runtime.clock);
+    const restoring = restoreFromBucket(runtime, brokerConfig(settings), open);
+    return world.simulation.settle(restoring.then(() => 'restored', String));
+  };
+  const refusal = await restoreOn(100_000);
+  expect(refusal).toMatch(/Cannot restore group .* too small/);
+  expect(await restoreOn(findRestoreRoom(refusal))).toBe('restored');
 });
 
 test('the command refuses a store that has files', async () => {

@@ -8,7 +8,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { type Bucket, BucketError } from '../../bucket/mod.ts';
-import { parseIp } from '../../protocol/mod.ts';
+import { describeRestoreRoom, parseIp } from '../../protocol/mod.ts';
 import { DiskError, makeDurableFolder, type Runtime } from '../../runtime/mod.ts';
 import { MessageStore, StoreError } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
@@ -170,15 +170,22 @@ export async function makeStore(
     if (name !== 'commitlog') await disk.remove(`${beside}/${name}`);
   }
   makeDurableFolder(disk, folder);
+  const { base, top } = chosen;
+  const tooSmall = describeRestoreRoom(top.end - base.start);
   try {
+    // This much is needed for any time. Saying so now saves a long download.
+    if (base.end - base.start > disk.space(folder).totalBytes) {
+      throw new StoreError('Backup', tooSmall);
+    }
     const fileBytes = config.mappedFileSizeCommitLog;
     const end = await download({ runtime, bucket, keys, folder, fileBytes }, chosen);
-    await restoreCompacted(runtime, config, { bucket, base: chosen.base }, beside);
+    await restoreCompacted(runtime, config, { bucket, base }, beside);
     await buildQueues(runtime, config, beside, end);
     disk.rename(beside, store);
   } catch (error) {
     if (!(error instanceof BucketError)) await disk.remove(beside);
-    throw error;
+    const isFull = error instanceof DiskError && error.code === 'NoSpace';
+    throw isFull ? new StoreError('Backup', tooSmall, { cause: error }) : error;
   }
   disk.syncFolder(store.slice(0, store.lastIndexOf('/')) || '/');
 }

@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { RetentionFacts } from '../../../admin/mod.ts';
+import { describeRestoreRoom } from '../../../admin/mod.ts';
 import { groupObjects, requireBytes } from '../../../manifest/mod.ts';
 import type { ClaimFacts } from '../../workload/claim-facts.ts';
 import { exampleClaim } from '../../workload/fixtures/facts.ts';
@@ -108,6 +109,16 @@ test.each([GROWING, {}])('new claims of a grown group get its size, with the spe
     groupObjects(set.brokerSet, { ...shape, claimTemplates: undefined }, context),
   );
   expect(JSON.stringify(objects.at(-1))).toContain('"storage":"45Gi"');
+});
+
+test('a volume grows to hold the backup that its broker cannot restore', () => {
+  const trouble = { reason: 'CrashLoop', message: describeRestoreRoom(40 * GIB) } as const;
+  const members = membersWith([{}]).map(({ claims }) => ({
+    claims,
+    facts: undefined,
+    pod: { trouble },
+  }));
+  expect(requestOf(reconciled([{ members, master: -1 }], GROWING))?.size).toBe('60Gi');
 });
 
 test('a lower maximum takes back a step that has failed', () => {

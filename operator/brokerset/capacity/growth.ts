@@ -4,7 +4,7 @@
  * The claims are the only record of a growth: the largest request of a group is the size for all its
  * claims. So the spec never changes, and a new operator goes on where the last one stopped.
  */
-import { DISK_MARGINS, isNearRefusal } from '../../../admin/mod.ts';
+import { DISK_MARGINS, findRestoreRoom, isNearRefusal } from '../../../admin/mod.ts';
 import { requireBytes } from '../../../manifest/mod.ts';
 import type { ClaimFacts } from '../../workload/claim-facts.ts';
 import { showBytes, sizeOf, templateBytes } from '../../workload/volumes/plan.ts';
@@ -75,7 +75,11 @@ function wantedBytes(group: ObservedGroup): number {
     .flatMap(({ claims }) => claims.map(({ capacityBytes = 0 }) => capacityBytes))
     .filter((bytes) => bytes > 0 && bytes >= largest)
     .map((bytes) => bytes + Math.max(STEP_SHARE_MIN * bytes, STEP_SECONDS * bytesPerSecond));
-  return Math.max(largest, ...steps.map(roundUp));
+  // A backup of grown volumes does not fit into `storage.size`.
+  const restores = group.brokers.flatMap(
+    ({ pod }) => findRestoreRoom(pod?.trouble?.message ?? '') ?? [],
+  );
+  return Math.max(largest, ...[...steps, ...restores].map(roundUp));
 }
 
 /** A disk near the refusal is short even if it never fills: it would cut the retention short. */

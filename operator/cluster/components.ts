@@ -38,7 +38,9 @@ export interface LiveComponent extends KubeObject {
     readonly volumeFloor?: string;
     readonly groups?: number;
     readonly readyGroups?: number;
+    readonly replicas?: number;
     readonly readyReplicas?: number;
+    readonly updatedReplicas?: number;
     readonly addresses?: readonly string[];
     readonly endpoints?: ProxyStatus['endpoints'];
   };
@@ -58,8 +60,9 @@ export interface LiveChild {
   readonly release: Release;
   /** Whether the component is ready with its current spec. */
   readonly isReady: boolean;
-  /** Whether the component is ready, idle, and runs one version. The next component may then begin. */
+  /** Whether the component is ready and idle, and all its pods have its release. The next may then begin. */
   readonly isSettled: boolean;
+  readonly isPaused?: boolean;
   readonly phase: Phase | undefined;
   readonly reason: string;
   readonly message: string;
@@ -100,11 +103,12 @@ export function liveChild(component: LiveComponent): LiveChild {
     ...said,
     problems: [...heldOf(component), ...said.problems],
     isReady: said.isReady && !isDeleting,
-    isSettled: isSettled && !isOfOtherVersion(component),
+    isSettled: isSettled && !hasOutdatedPods(component, said),
+    isPaused: isPaused(component),
     phase: status.phase,
     risks: risksOf(component),
     scale: spec[scaleField(kind)],
-    version: status.version,
+    version: runningVersion(component, said),
     volumeFloor: status.volumeFloor,
     groups,
     readyGroups,
@@ -147,9 +151,22 @@ export function groupCountOf(name: string, set: object): readonly [string, numbe
   return [groupPrefix, Math.max(groups + retire.length, ...existing)];
 }
 
-function isOfOtherVersion({ spec, status = {} }: LiveComponent): boolean {
-  const { version } = status;
-  return version !== undefined && spec.version !== undefined && version !== spec.version;
+/** The version of all pods; undefined while they differ. A ready component may have no pods. */
+function runningVersion({ spec, status = {} }: LiveComponent, { isReady }: ReportedState) {
+  const { version, replicas = 0 } = status;
+  return version ?? (isReady && replicas === 0 ? spec.version : undefined);
+}
+
+/** A paused or stalled component reports no work, even in the middle of a rolling update. */
+function hasOutdatedPods(component: LiveComponent, said: ReportedState): boolean {
+  const { spec, status: { replicas = 0, updatedReplicas = 0 } = {} } = component;
+  const isHalted = isPaused(component) || said.stalled !== undefined;
+  if (isHalted && updatedReplicas < replicas) return true;
+  return spec.version !== undefined && runningVersion(component, said) !== spec.version;
+}
+
+function isPaused({ status: { conditions = [] } = {} }: LiveComponent): boolean {
+  return conditions.some(({ type, reason }) => type === 'Paused' && reason === 'ByAnnotation');
 }
 
 type ReportedState = Pick<

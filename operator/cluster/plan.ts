@@ -6,6 +6,7 @@
  *   newest spec.
  * - Every other change goes to all components at once, so that a fix is never held up by the
  *   problem it solves. A stalled component also gets a new version at once.
+ * - While a cluster waits for its turn, only its spec changes the version of a component.
  * - A broker set is removed only while another one can replace it.
  */
 import {
@@ -29,8 +30,10 @@ export interface Observed {
   readonly children: readonly LiveChild[];
   /** Names, as `kind/name`, of components that have another owner. */
   readonly foreign: readonly string[];
-  /** The operator's version. It is used if the spec names no version. */
+  /** The version of components for which the spec names none. */
   readonly version: string;
+  /** Whether the cluster waits for its turn to upgrade. `version` is then only for new components. */
+  readonly keepsVersions?: boolean;
   readonly lacksServerSecret?: boolean | undefined;
   /** The component that may now update its pods to the templates of a new operator version. */
   readonly renewed?: LiveChild | undefined;
@@ -86,7 +89,7 @@ export function planCluster(observed: Observed): ClusterPlan {
     const message = `${foreign.join(', ')} is there and belongs to somebody else`;
     return { ...NOTHING, stalled: { reason: 'ForeignObject', message } };
   }
-  const wanted = wantedChildren(manifest, observed.version);
+  const wanted = wantedChildren(manifest, observed);
   const { applies, waiting, heldBy } = planChildren(wanted, observed.children);
   const others = observed.children.filter(({ kind }) => kind !== 'Proxy');
   const removal = planRemovals(manifest, wanted, others);
@@ -108,9 +111,15 @@ export function planCluster(observed: Observed): ClusterPlan {
 }
 
 /** The components that the spec describes, in the order in which they are created and upgraded. */
-export function wantedChildren(cluster: RocketMQCluster, version: string): Child[] {
+export function wantedChildren(
+  cluster: RocketMQCluster,
+  observed: Pick<Observed, 'children' | 'keepsVersions' | 'version'>,
+): Child[] {
+  const keeping = observed.keepsVersions === true ? observed.children : [];
   return childrenOf(cluster).map((child) => {
     const spec = specOf(child);
+    const kept = keeping.find((one) => shownChild(one) === childName(child));
+    const version = kept?.release.version ?? observed.version;
     const { metadata } = cluster;
     const passed = PASSED_ON.filter((name) => Object.hasOwn(metadata.annotations, name));
     return {
@@ -198,11 +207,11 @@ function planChild(child: Child, now: LiveChild | undefined, isFree: boolean): S
   }
   // The component is created again once it is gone.
   if (now.isDeleting) return { isWaiting: true, isSettled: false };
-  const release = releaseOf(child);
-  if (isSameRelease(release, now.release)) {
+  if (hasReleaseOf(child, now)) {
     const apply = { kind: 'Apply', child, isNew: false, upgradeTo: undefined } as const;
     return { apply, isWaiting: false, isSettled: now.isSettled };
   }
+  const release = releaseOf(child);
   const upgradeTo = release.image ?? release.version ?? '';
   if (isFree) {
     const apply = { kind: 'Apply', child, isNew: false, upgradeTo } as const;
@@ -222,8 +231,10 @@ function releaseOf(child: Child): Release {
   return { version, image };
 }
 
-function isSameRelease(one: Release, other: Release): boolean {
-  return one.version === other.version && one.image === other.image;
+/** Whether the spec of the live component has the release that `child` asks for. */
+export function hasReleaseOf(child: Child, { release }: LiveChild): boolean {
+  const { version, image } = releaseOf(child);
+  return version === release.version && image === release.image;
 }
 
 function withRelease(child: Child, release: Release): Child {

@@ -5,6 +5,7 @@ import {
   brokenAdmissions,
   CLUSTER_LABEL,
   type ClusterStatus,
+  childrenOf,
   finalizers,
   publishingGuards,
   type RocketMQCluster,
@@ -40,11 +41,12 @@ import {
 import { type Exposure, expose } from './external.ts';
 import { withHeldListeners } from './held-listeners.ts';
 import { applyMonitoring, type MonitoringCondition } from './monitoring.ts';
-import { childName, type Observed, planCluster, shownChild, wantedChildren } from './plan.ts';
+import { childName, type Observed, planCluster, shownChild } from './plan.ts';
 import { type Security, secure } from './security.ts';
 import { clusterStatus } from './status.ts';
 import { type TemplateRollout, templateRolloutOf } from './template-rollout.ts';
 import { type LiveCluster, type TurnOptions, type Wait, waitForTurn } from './upgrade-order.ts';
+import { describeReleases } from './upgrade-progress.ts';
 
 type Read = ReturnType<typeof readObject<'RocketMQCluster'>>;
 
@@ -95,7 +97,13 @@ async function reconcile(object: LiveCluster, parts: Parts, context: Context): P
   const seen = observe(object, read, { ...context, version });
   const { exposure, security } = await keepAccess(object, seen, parts, context);
   const { cluster: manifest = seen.manifest, lacksServerSecret } = security ?? {};
-  const observed = { ...seen, manifest, lacksServerSecret, renewed };
+  const observed = {
+    ...seen,
+    manifest,
+    lacksServerSecret,
+    renewed,
+    keepsVersions: wait !== undefined,
+  };
   const plan = planCluster(observed);
   const results = await act(object, plan.actions, context);
   reportUndoneScaling(object, observed, results, context);
@@ -122,7 +130,7 @@ async function reconcile(object: LiveCluster, parts: Parts, context: Context): P
     nowMs: context.clock.wallMs(),
   });
   await writeStatus(context, resources.rocketMQClusters, object, status);
-  reportUpgrade(object, status, context);
+  reportUpgrade(object, observed, status, context);
   reportSite(object, site, context);
   return nextReconcile(status, wait, [
     security,
@@ -202,7 +210,7 @@ const PERIOD_MS = 60_000;
 
 const WAITING_REQUEUE_MS = 5000;
 
-/** Returns the version that the components may run now. If an upgrade must wait, also says why. */
+/** Returns the version that the cluster may get now. If an upgrade must wait, also says why. */
 function turnOf(
   object: LiveCluster,
   turns: TurnOptions,
@@ -216,9 +224,16 @@ function turnOf(
     );
   const now = { ...turns, version: newest, nowMs: clock.wallMs(), renewalOf: renewal };
   const wait = waitForTurn(object, all, now);
-  if (wait !== undefined) return { version: object.status?.version ?? newest, wait };
+  if (wait !== undefined) return { version: begunVersion(object, caches) ?? newest, wait };
   const next = object.status?.upgrade === undefined ? renewal(object).next : undefined;
   return { version: newest, wait, renewed: next && liveChild(next) };
+}
+
+/** The name servers get a version first, and have it even if the status was not written since. */
+function begunVersion({ metadata, spec, status }: LiveCluster, caches: Context['caches']) {
+  const [nameServer] = caches.of<LiveComponent>(resources.nameServers).ownedBy(metadata);
+  const isOwnChoice = spec?.nameServer?.version !== undefined;
+  return (isOwnChoice ? undefined : nameServer?.spec.version) ?? status?.version;
 }
 
 /** Discards the status of a component whose spec was just changed. */
@@ -238,7 +253,7 @@ function observe(object: LiveCluster, read: Read, { caches, version }: Context):
   const hasControllers = nearby.some((one) => one.kind === 'Controller' && isOwn(one, object));
   const manifest = written && hasControllers ? keepingControllers(written) : written;
   const isDeleting = metadata.deletionTimestamp !== undefined;
-  const names = manifest && !isDeleting ? wantedChildren(manifest, version).map(childName) : [];
+  const names = manifest && !isDeleting ? childrenOf(manifest).map(childName) : [];
   const wanted = new Set(names);
   const own = nearby.filter(
     (one) =>
@@ -280,17 +295,21 @@ function inOrder(left: LiveChild, right: LiveChild): number {
   return placeOf(left) - placeOf(right) || (left.name < right.name ? -1 : 1);
 }
 
-function reportUpgrade(object: LiveCluster, now: ClusterStatus, { events }: Context): void {
-  const before = object.status?.upgrade;
-  if (before === undefined || now.upgrade !== undefined) return;
-  const message = `Every component runs ${before.to}`;
+function reportUpgrade(
+  object: LiveCluster,
+  { children, isDeleting }: Observed,
+  now: ClusterStatus,
+  { events }: Context,
+): void {
+  if (object.status?.upgrade === undefined || now.upgrade !== undefined || isDeleting) return;
+  const message = describeReleases(children);
   events.record(object, { type: 'Normal', reason: 'Upgraded', action: 'Upgrade', message });
 }
 
 /** Reports that the operator undoes a manual change to a component's size. */
 function reportUndoneScaling(
   object: LiveCluster,
-  { manifest, children, version }: Observed,
+  { manifest, children }: Observed,
   { changed }: ActionResults,
   { events }: Context,
 ): void {
@@ -299,7 +318,7 @@ function reportUndoneScaling(
   if (manifest === undefined || wasPaused || observedGeneration !== object.metadata.generation) {
     return;
   }
-  for (const child of wantedChildren(manifest, version)) {
+  for (const child of childrenOf(manifest)) {
     const [name, field] = [childName(child), scaleField(child.kind)];
     const wanted = (child.manifest['spec'] as LiveComponent['spec'])[field];
     const found = children.find((one) => shownChild(one) === name)?.scale ?? wanted;

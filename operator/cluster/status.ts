@@ -31,6 +31,7 @@ import { dueMessages, type Problem, problemsOf } from './problems.ts';
 import type { Security } from './security.ts';
 import { PORTS_NOT_CHECKED } from './server-ports.ts';
 import type { Wait } from './upgrade-order.ts';
+import { upgradeOf } from './upgrade-progress.ts';
 
 export interface StatusFacts {
   readonly observed: Observed;
@@ -65,7 +66,7 @@ export function clusterStatus(facts: StatusFacts): ClusterStatus {
   const { children } = observed;
   const absent = absentChildren(observed);
   const missing = absent.map(childName);
-  const upgrade = upgradeOf(facts);
+  const upgrade = upgradeOf(observed, facts.plan, before);
   const sets = children.filter(({ kind, isDeleting }) => kind === 'BrokerSet' && !isDeleting);
   const conditions = conditionsOf(facts, { missing, upgrade });
   const version = commonVersion(children) ?? reachedVersion(observed, upgrade) ?? before.version;
@@ -98,10 +99,11 @@ function dashboardOf({ dashboard, before }: StatusFacts): Pick<ClusterStatus, 'd
   return status === undefined ? {} : { dashboard: status };
 }
 
-function absentChildren({ manifest, version, children }: Observed): Child[] {
+function absentChildren(observed: Observed): Child[] {
+  const { manifest, children } = observed;
   if (manifest === undefined) return [];
   const there = new Set(children.map(shownChild));
-  return wantedChildren(manifest, version).filter((child) => !there.has(childName(child)));
+  return wantedChildren(manifest, observed).filter((child) => !there.has(childName(child)));
 }
 
 function absentComponent(child: Child) {
@@ -140,35 +142,6 @@ function reachedVersion(
       .map(childName),
   );
   return commonVersion(children.filter((child) => !named.has(shownChild(child))));
-}
-
-/**
- * The upgrade in progress, derived from the components. An upgrade begins when the first component gets
- * another version. It ends when every component has been ready with that version.
- */
-function upgradeOf({ plan, observed, before }: StatusFacts): ClusterStatus['upgrade'] {
-  const { manifest, isDeleting, version } = observed;
-  if (manifest === undefined || isDeleting) return undefined;
-  const step = upgradeStep(plan, observed, before.upgrade !== undefined);
-  if (step === undefined) return undefined;
-  const from = before.upgrade?.from ?? before.version;
-  const to = manifest.spec.image ?? manifest.spec.version ?? version;
-  return { ...(from === undefined ? {} : { from }), to, step };
-}
-
-function upgradeStep(
-  plan: ClusterPlan,
-  { children }: Observed,
-  isUnderWay: boolean,
-): string | undefined {
-  for (const action of plan.actions) {
-    if (action.kind === 'Apply' && action.upgradeTo !== undefined) return childName(action.child);
-  }
-  const there = children.map(shownChild);
-  const held = plan.waiting.find((name) => there.includes(name));
-  const unsettled = children.find(({ isSettled }) => !isSettled);
-  if (held === undefined && !isUnderWay) return undefined;
-  return unsettled === undefined ? held : shownChild(unsettled);
 }
 
 interface PhaseFacts {
@@ -384,8 +357,9 @@ function withSecurity({ security }: StatusFacts, message: string): string {
 }
 
 function progressOf(name: string, { children }: Observed): string | undefined {
-  const work = children.find((child) => shownChild(child) === name)?.work;
-  return work && `: ${work.message}`;
+  const { work, stalled, isPaused } = children.find((child) => shownChild(child) === name) ?? {};
+  const message = isPaused === true ? 'it is paused' : (work ?? stalled)?.message;
+  return message && `: ${message}`;
 }
 
 function workOf({ observed: { children }, security, exposure }: StatusFacts): Work | undefined {

@@ -47,9 +47,7 @@ export function waitForTurn(
   now: Now,
 ): Wait | undefined {
   const { version, nowMs, isSupervised, window, renewalOf } = now;
-  if (!isDue(own, now) || own.status?.upgrade !== undefined || renewalOf(own).isUnderWay) {
-    return undefined;
-  }
+  if (!isDue(own, now) || hasBegun(own) || renewalOf(own).isUnderWay) return undefined;
   const available = isBehind(own, version)
     ? `version ${version} is available`
     : `a restart with the pod templates of operator ${version} is due`;
@@ -91,6 +89,11 @@ function waitForOthers(
   const untilMs = Math.max(...upgraded, ...others.map((one) => renewalOf(one).endedMs)) + pauseMs;
   if (untilMs <= nowMs) return undefined;
   return { reason: 'WaitsForPause', message: `it begins at ${timeText(untilMs)}` };
+}
+
+/** A new version of only one component, which a person has asked for, is not the cluster's turn. */
+function hasBegun({ status: { upgrade } = {} }: LiveCluster): boolean {
+  return upgrade !== undefined && upgrade.to !== upgrade.from;
 }
 
 function isDue(cluster: LiveCluster, { version, renewalOf }: Now): boolean {

@@ -20,6 +20,7 @@ export interface SetFacts {
   readonly name: string;
   readonly uid: string;
   readonly replicas: number;
+  readonly image?: string | undefined;
   /** The revision that pods should have; undefined until Kubernetes processes the newest template. */
   readonly updateRevision: string | undefined;
   /** Whether the set was changed, and Kubernetes has not tried to create pods from the change yet. */
@@ -35,6 +36,7 @@ export function setFacts({ metadata, spec, status }: LiveStatefulSet): SetFacts 
     name: metadata.name,
     uid: metadata.uid,
     replicas: spec.replicas ?? 1,
+    image: spec.template.spec.containers[0]?.image,
     updateRevision: isSeen ? status?.updateRevision : undefined,
     hasUntriedChange: !isSeen && (metadata.generation ?? 0) > 1,
     claimTemplates: spec.volumeClaimTemplates ?? [],

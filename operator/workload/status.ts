@@ -42,15 +42,20 @@ interface CommonStatus {
 }
 
 export function commonStatus(
-  { workload, plan, generation }: WorkloadFacts,
+  { workload, plan, problems, generation }: WorkloadFacts,
   conditions: readonly StatedCondition[],
   { component, manifest: { metadata, spec }, version }: StatusSubject,
 ): CommonStatus {
   const { units, nowMs } = workload;
   const present = units.filter(({ pod }) => pod !== undefined && !pod.isDeleting);
   const pods = present.flatMap(({ pod }) => pod ?? []);
-  const updated = present.filter(({ set, pod }) => pod?.revision === set?.updateRevision);
-  const running = commonVersion(pods);
+  // After a pause or a refusal, the StatefulSet itself may still have the former image.
+  const isApplied = !plan.isPaused && problems.length === 0;
+  const updated = present
+    .filter(({ set, pod }) => pod?.revision === set?.updateRevision)
+    .filter(({ set }) => isApplied || set?.image === spec.image);
+  // A pod that is stopping still runs its version.
+  const running = commonVersion(units.flatMap(({ pod }) => pod ?? []));
   const { floorBytes } = plan.volumes;
   return {
     observedGeneration: generation,

@@ -20,18 +20,26 @@ interface SecuredNetwork extends Network {
   readonly credentials: Credentials | undefined;
 }
 
-/** A copy of `runtime` that dials every connection with TLS. */
-export function overTls(runtime: Runtime, tls: ClientTls): Runtime {
+/**
+ * Servers give up an attempt to connect early, so that they soon notice a repaired network. But a peer
+ * that has accepted the connection is reachable. If it is busy, each new handshake adds to its work.
+ */
+const SERVER_HANDSHAKE_MS = 10_000;
+
+/** A copy of `runtime` that dials every connection with TLS. A handshake gets at least `handshakeMs`. */
+export function overTls(runtime: Runtime, tls: ClientTls, handshakeMs = 0): Runtime {
   const plain = plainOf(runtime);
   const slices = new SliceAllowance();
   const warning = new SampledWarning(runtime, 'Calls a server without TLS: the handshake failed');
   return changed(runtime, {
     dial: (address, events, timeoutMs) =>
-      dialTls(plain, address, { events, timeoutMs, slices }, tls).catch((error: unknown) => {
-        if (tls.fallback !== true || !isFailedHandshake(error)) throw error;
-        warning.raise({ server: formatAddress(address), reason: error.message });
-        return plain.network.dial(address, events, timeoutMs);
-      }),
+      dialTls(plain, address, { events, timeoutMs, handshakeMs, slices }, tls).catch(
+        (error: unknown) => {
+          if (tls.fallback !== true || !isFailedHandshake(error)) throw error;
+          warning.raise({ server: formatAddress(address), reason: error.message });
+          return plain.network.dial(address, events, timeoutMs);
+        },
+      ),
   });
 }
 
@@ -48,7 +56,10 @@ export function secured(
   credentials: Credentials | undefined,
 ): Runtime {
   const tls = clientTlsOf(runtime, settings);
-  return signing(tls === undefined ? runtime : overTls(runtime, tls), credentials);
+  return signing(
+    tls === undefined ? runtime : overTls(runtime, tls, SERVER_HANDSHAKE_MS),
+    credentials,
+  );
 }
 
 /**
@@ -61,7 +72,7 @@ export function withinGroup(runtime: Runtime, settings: TlsSettings): Runtime {
   const tls = clientTlsOf(runtime, { ...settings, useTLS: settings.useTLS || isEnforced });
   if (tls === undefined) return runtime;
   const isStrict = settings.useTLS && isEnforced && tls.verifiesServer;
-  return overTls(runtime, isStrict ? tls : { ...tls, fallback: true });
+  return overTls(runtime, isStrict ? tls : { ...tls, fallback: true }, SERVER_HANDSHAKE_MS);
 }
 
 /** A runtime without TLS, for connections that relay bytes or do their own handshake. */

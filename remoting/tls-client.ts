@@ -85,6 +85,8 @@ function contextOfTexts(options: TlsOptions): SecureContext {
 interface Dial {
   readonly events: ConnectionEvents;
   readonly timeoutMs: number;
+  /** If this is longer than `timeoutMs`, it is the limit once the server has accepted the connection. */
+  readonly handshakeMs: number;
   readonly slices: SliceAllowance;
 }
 
@@ -92,7 +94,7 @@ interface Dial {
 export async function dialTls(
   { network, clock }: Pick<Runtime, 'network' | 'clock'>,
   address: Address,
-  { events, timeoutMs, slices }: Dial,
+  { events, timeoutMs, handshakeMs, slices }: Dial,
   tls: ClientTls,
 ): Promise<Connection> {
   const action = `connect to ${formatAddress(address)} by TLS`;
@@ -116,8 +118,9 @@ export async function dialTls(
     outcome.reject(new NetworkError(code, `Cannot ${action}: ${reason}`, { cause }));
     socket.destroy();
   };
-  const timer = clock.after(Math.max(1, timeoutMs - (clock.monotonicMs() - startMs)), () => {
-    fail('TimedOut', `no handshake within ${timeoutMs} ms`);
+  const limitMs = Math.max(timeoutMs, handshakeMs);
+  const timer = clock.after(Math.max(1, limitMs - (clock.monotonicMs() - startMs)), () => {
+    fail('TimedOut', `no handshake within ${limitMs} ms`);
   });
   socket.on('error', (error) => {
     const [code, reason] = isReset(error)

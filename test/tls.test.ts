@@ -4,12 +4,13 @@ import { brokerSchema, startBroker } from '../broker/mod.ts';
 import { Admin, Producer } from '../client/mod.ts';
 import { loadConfig } from '../config/mod.ts';
 import { nameServerSchema, startNameServer } from '../nameserver/mod.ts';
-import { RemotingClient, secured } from '../remoting/mod.ts';
+import { RemotingClient, secured, withinGroup } from '../remoting/mod.ts';
 import {
   makeDurableFolder,
   openSslNameOf,
   type Runtime,
   replaceFile,
+  sleep,
   TLS_CIPHERS,
   tlsModule,
 } from '../runtime/mod.ts';
@@ -119,6 +120,29 @@ test.each([
     () => false,
   );
   expect(await simulation.settle(answered)).toBe(isAnswered);
+});
+
+test.each([
+  [
+    'its servers',
+    (...[runtime, tls]: Parameters<typeof withinGroup>) => secured(runtime, tls, undefined),
+  ],
+  ['its group', withinGroup],
+])('a server gets a connection to %s although each handshake is slow', async (_, secure) => {
+  const simulation = new Simulation(4);
+  const host = simulation.host('server');
+  const load = (assignments: string[]) =>
+    loadConfig(nameServerSchema, { assignments, host: identityOf(host) }).config;
+  const [busy, own] = [host.boot(), simulation.host('caller').boot()];
+  for (const runtime of [busy, own]) layOut(runtime);
+  await simulation.settle(startNameServer(busy, load(SERVES)));
+  const caller = new RemotingClient(secure(own, load(CALLS)), { connectTimeoutMs: 500 });
+  for (let count = 0; count < 3; count++) {
+    host.pause(3000);
+    await simulation.settle(caller.connect('server:9876').catch(() => undefined));
+    await simulation.settle(sleep(own.clock, 3000));
+  }
+  expect(caller.connected).toEqual(['server:9876']);
 });
 
 test('Node has every cipher suite that can be chosen', () => {

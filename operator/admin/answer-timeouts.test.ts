@@ -1,23 +1,68 @@
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { formatAnswer } from '../../config/mod.ts';
+import { brokerRequests } from '../../protocol/mod.ts';
+import { dispatcher, RemotingServer } from '../../remoting/mod.ts';
+import { type Runtime, sleep } from '../../runtime/mod.ts';
+import { simulated } from '../../simulation/mod.ts';
+import { runsOf } from '../../test/form.ts';
 import { AnswerTimeouts } from './answer-timeouts.ts';
+import { liveAccess } from './live-access.ts';
 
-test('a silent process gets a shorter time-out, and now and then the full one', () => {
-  const timeouts = new AnswerTimeouts();
-  const waits = Array.from({ length: 21 }, () => {
-    const waitMs = timeouts.timeoutMsFor('a');
-    timeouts.onTimeout('a');
-    return waitMs;
+const BROKER = '127.0.0.1:10911';
+
+function slowBroker(runtime: Runtime, delayMs: () => number): Promise<RemotingServer> {
+  const body = Buffer.from(formatAnswer([['brokerName', 'slow']]));
+  const serving = dispatcher(runtime, brokerRequests, {
+    GET_BROKER_CONFIG: () => sleep(runtime.clock, delayMs()).then(() => ({ body })),
+    UPDATE_BROKER_CONFIG: () => sleep(runtime.clock, delayMs()).then(() => ({})),
   });
-  const some = Array.from({ length: 9 }, () => 500);
-  expect(waits).toEqual([2_000, ...some, 2_000, ...some, 2_000]);
-  expect(timeouts.timeoutMsFor('b')).toBe(2_000);
-  timeouts.onAnswer('a');
-  expect(timeouts.timeoutMsFor('a')).toBe(2_000);
+  const address = { host: '127.0.0.1', port: 10_911 };
+  return RemotingServer.listen(runtime, { address }, { dispatcher: serving });
+}
+
+test('a slow process is heard at every poll and takes changes, also after it was silent', () =>
+  fc.assert(
+    fc.asyncProperty(fc.integer({ min: 1, max: 8000 }), fc.nat(12), (slowMs, silences) =>
+      simulated(1, async (runtime) => {
+        let delayMs = 600_000;
+        await using _broker = await slowBroker(runtime, () => delayMs);
+        await using access = liveAccess(runtime);
+        for (let poll = 0; poll < silences; poll++) await access.brokerConfig(BROKER);
+        await sleep(runtime.clock, 15_000);
+        delayMs = slowMs;
+        await access.brokerConfig(BROKER);
+        await sleep(runtime.clock, 10_000);
+        for (let poll = 0; poll < 3; poll++) {
+          expect(await access.brokerConfig(BROKER)).toEqual({ brokerName: 'slow' });
+        }
+        expect(await access.updateBrokerConfig(BROKER, { a: 'b' })).toBe('done');
+      }),
+    ),
+    { numRuns: runsOf(30) },
+  ));
+
+test('a silent process delays only its first poll by more than half a second', () =>
+  simulated(2, async (runtime) => {
+    await using _broker = await slowBroker(runtime, () => 600_000);
+    await using access = liveAccess(runtime);
+    const startMs = runtime.clock.monotonicMs();
+    for (let poll = 0; poll < 41; poll++) expect(await access.brokerConfig(BROKER)).toBeUndefined();
+    expect(runtime.clock.monotonicMs() - startMs).toBeLessThan(2000 + 40 * 500 + 100);
+  }));
+
+test('one quick answer does not end the patience with a slow process, but many do', () => {
+  const timeouts = new AnswerTimeouts();
+  timeouts.onAnswer('a', 4000);
+  timeouts.onAnswer('a', 1);
+  expect(timeouts.waitMsFor('a')).toBeGreaterThan(7000);
+  for (let count = 0; count < 30; count++) timeouts.onAnswer('a', 1);
+  expect([timeouts.waitMsFor('a'), timeouts.findLongerMs('a')]).toEqual([2000, undefined]);
 });
 
 test('at most a thousand silent processes are remembered', () => {
   const timeouts = new AnswerTimeouts();
-  for (let index = 0; index <= 1_000; index++) timeouts.onTimeout(`${index}`);
-  expect(timeouts.timeoutMsFor('0')).toBe(2_000);
-  expect(timeouts.timeoutMsFor('1')).toBe(500);
+  for (let index = 0; index <= 1_000; index++) timeouts.onSilence(`${index}`);
+  expect(timeouts.waitMsFor('0')).toBe(2_000);
+  expect(timeouts.waitMsFor('1')).toBe(500);
 });

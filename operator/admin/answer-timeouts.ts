@@ -1,34 +1,54 @@
 /**
- * Chooses how long to wait for the answer of a process. Waiting delays other work, so a process
- * that did not answer last time gets a shorter timeout until it answers again. Every tenth call
- * gets the full timeout, because the process may only have become slow.
+ * Chooses how long to wait for the answer of a process. Waiting delays other work, so a silent process
+ * gets little time. Its call goes on in the background, because the process may only be slow. A late
+ * answer then shows how much time the process needs.
  */
 
-const TIMEOUT_MS = 2_000;
-const SHORT_TIMEOUT_MS = 500;
-const FULL_EVERY = 10;
-/** Maximum number of unresponsive processes that are tracked. The oldest entry is dropped first. */
-const SILENT_MAX = 1_000;
+/** No call of a poll lasts longer, even in the background. */
+export const ANSWER_MS_MAX = 10_000;
+export const USUAL_WAIT_MS = 2_000;
+const SILENT_WAIT_MS = 500;
+/** A process gets this multiple of the time that it has needed. */
+const MARGIN = 2;
+/** Each quick answer shortens the wait by this factor, because a busy process is not always slow. */
+const DECAY = 0.95;
+/** Maximum number of slow or silent processes that are tracked. The oldest entry is dropped first. */
+const TRACKED_MAX = 1_000;
+
+interface Pace {
+  readonly waitMs: number;
+  readonly isSilent: boolean;
+}
 
 export class AnswerTimeouts {
-  /** For each address, the number of consecutive calls that got no answer. */
-  readonly #silences = new Map<string, number>();
+  readonly #paces = new Map<string, Pace>();
 
-  timeoutMsFor(address: string): number {
-    const silences = this.#silences.get(address) ?? 0;
-    return silences % FULL_EVERY === 0 ? TIMEOUT_MS : SHORT_TIMEOUT_MS;
+  /** How long a reconcile waits for a poll. */
+  waitMsFor(address: string): number {
+    const { waitMs = USUAL_WAIT_MS, isSilent = false } = this.#paces.get(address) ?? {};
+    return isSilent ? SILENT_WAIT_MS : waitMs;
   }
 
-  onAnswer(address: string): void {
-    this.#silences.delete(address);
+  /** The timeout for other calls, if the process is known to need more than the usual time. */
+  findLongerMs(address: string): number | undefined {
+    const waitMs = this.waitMsFor(address);
+    return waitMs > USUAL_WAIT_MS ? waitMs : undefined;
   }
 
-  onTimeout(address: string): void {
-    this.#silences.set(address, (this.#silences.get(address) ?? 0) + 1);
-    if (this.#silences.size <= SILENT_MAX) return;
-    for (const first of this.#silences.keys()) {
-      this.#silences.delete(first);
-      return;
-    }
+  onAnswer(address: string, tookMs: number): void {
+    const before = this.#paces.get(address)?.waitMs ?? 0;
+    const waitMs = Math.min(Math.max(MARGIN * tookMs, DECAY * before), ANSWER_MS_MAX);
+    if (waitMs > USUAL_WAIT_MS) this.#track(address, { waitMs, isSilent: false });
+    else this.#paces.delete(address);
+  }
+
+  onSilence(address: string): void {
+    this.#track(address, { waitMs: USUAL_WAIT_MS, ...this.#paces.get(address), isSilent: true });
+  }
+
+  #track(address: string, pace: Pace): void {
+    this.#paces.set(address, pace);
+    const [oldest] = this.#paces.keys();
+    if (oldest !== undefined && this.#paces.size > TRACKED_MAX) this.#paces.delete(oldest);
   }
 }

@@ -4,7 +4,7 @@
  */
 import { type DirectAdmin, Failure, RemoteRefusal } from '../../client/mod.ts';
 import { NetworkError, type Runtime } from '../../runtime/mod.ts';
-import type { AnswerTimeouts } from './answer-timeouts.ts';
+import { ANSWER_MS_MAX, type AnswerTimeouts } from './answer-timeouts.ts';
 import type { ChangeAnswer, Refused } from './facts.ts';
 
 export interface Clients {
@@ -42,22 +42,31 @@ export function asks<A extends unknown[], T>(work: Work<A, T>): Call<A, T> {
   return { isChange: false, run };
 }
 
-/** Defines a query that every reconcile makes. Unresponsive processes get a shorter timeout. */
-export function polls<T>(
-  work: (admin: DirectAdmin, address: string) => Promise<T>,
-): Call<[address: string], T> {
-  const { run } = asks(({ admin, signal, timeouts }, address: string) => {
-    return work(admin.within({ signal, timeoutMs: timeouts.timeoutMsFor(address) }), address);
+/** Defines a query that every reconcile makes. `answer-timeouts.ts` says how long its caller waits. */
+export function polls<T, A extends unknown[] = []>(
+  work: (admin: DirectAdmin, address: string, ...args: A) => Promise<T>,
+): Call<[address: string, ...A], T> {
+  return asks(async ({ admin, runtime: { clock }, signal, timeouts }, address, ...args) => {
+    signal?.throwIfAborted();
+    const startMs = clock.monotonicMs();
+    const onAnswer = (): void => timeouts.onAnswer(address, clock.monotonicMs() - startMs);
+    // Without `signal`, because the call may outlast its reconcile.
+    const answer = work(admin.within({ timeoutMs: ANSWER_MS_MAX }), address, ...args);
+    answer.then(onAnswer, (error: unknown) => error instanceof RemoteRefusal && onAnswer());
+    const late = Promise.withResolvers<undefined>();
+    const giveUp = (): void => late.resolve(undefined);
+    const timer = clock.after(timeouts.waitMsFor(address), () => {
+      timeouts.onSilence(address);
+      giveUp();
+    });
+    signal?.addEventListener('abort', giveUp);
+    try {
+      return await Promise.race([answer, late.promise]);
+    } finally {
+      timer.cancel();
+      signal?.removeEventListener('abort', giveUp);
+    }
   });
-  return {
-    isChange: false,
-    run: async (clients, address) => {
-      const answer = await run(clients, address);
-      if (answer !== undefined) clients.timeouts.onAnswer(address);
-      else if (clients.signal?.aborted !== true) clients.timeouts.onTimeout(address);
-      return answer;
-    },
-  };
 }
 
 /** Defines a call that changes something. A refusal is returned with the server's message. */

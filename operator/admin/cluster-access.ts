@@ -82,8 +82,8 @@ export const CALLS = {
   updateControllerConfig: changes(({ admin }, address: string, settings: facts.Settings) =>
     admin.updateControllerConfig(address, settings),
   ),
-  /** Only the leading controller answers. Uses `asks`, as `polls` would count refusals as timeouts. */
-  replicas: asks(({ admin }, controller: string, groups: readonly string[]) =>
+  /** Only the leading controller answers. */
+  replicas: polls((admin, controller, groups: readonly string[]) =>
     admin.replicas(controller, groups).then(replicaSetsOf),
   ),
   /** Makes the controllers forget dead replicas, or a whole group if no ids are given. */

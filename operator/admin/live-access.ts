@@ -2,19 +2,20 @@
  * `ClusterAccess` over the remoting protocol.
  *
  * Bounds: `CONNECTIONS_MAX` connections; a call ends after two seconds unless it has a timeout of its
- * own, and sooner for a process that did not answer before (`answer-timeouts.ts`).
+ * own, or its process is known to be slow or silent (`answer-timeouts.ts`).
  */
 
 import { DirectAdmin } from '../../client/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
-import { AnswerTimeouts } from './answer-timeouts.ts';
+import { AnswerTimeouts, USUAL_WAIT_MS } from './answer-timeouts.ts';
 import type { Call } from './call-kinds.ts';
 import { CALLS, type Caller, type ClusterAccess } from './cluster-access.ts';
 
 const CONNECTIONS_MAX = 256;
 /** A caller's connections are closed if no reconcile has used them for this long. */
 const CALLER_IDLE_MS = 600_000;
-const TIMEOUTS = { connectTimeoutMs: 1000, callTimeoutMs: 2000 };
+/** An attempt to connect outlasts its call, so that the next call finds the handshake done. */
+const TIMEOUTS = { connectTimeoutMs: 5000, callTimeoutMs: USUAL_WAIT_MS };
 
 interface Opened {
   readonly access: ClusterAccess;
@@ -33,11 +34,16 @@ function open(runtime: Runtime, caller: Caller, callers: Callers): Opened {
   const admin = DirectAdmin.start(runtime, options);
   const users = DirectAdmin.start(runtime, options);
   const signs = caller.credentials !== undefined;
-  const shared = { runtime, signs, sites: admin, timeouts: new AnswerTimeouts(), users };
+  const shared = { runtime, signs, sites: admin, timeouts: new AnswerTimeouts() };
   const methods = Object.entries(CALLS).map(([name, call]) => {
     const method = (...args: unknown[]) => {
       const signal = args.find((one) => one instanceof AbortSignal);
-      const clients = { ...shared, admin: admin.within({ signal }), signal };
+      const [address] = args;
+      const timeoutMs =
+        typeof address === 'string' ? shared.timeouts.findLongerMs(address) : undefined;
+      const longer = timeoutMs === undefined ? {} : { timeoutMs };
+      const own = { admin: admin.within({ signal, ...longer }), users: users.within(longer) };
+      const clients = { ...shared, ...own, signal };
       return (call as Call<unknown[], unknown>).run(clients, ...args);
     };
     return [name, method] as const;

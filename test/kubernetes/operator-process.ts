@@ -4,10 +4,16 @@ import type { Running } from '../processes/running.ts';
 
 export class OperatorProcess implements AsyncDisposable {
   readonly #args: readonly string[];
+  readonly #env: Readonly<Record<string, string>>;
   #process: Running;
   #management = '';
 
-  private constructor(kubeconfig: string, options: Readonly<Record<string, string | number>>) {
+  private constructor(
+    kubeconfig: string,
+    options: Readonly<Record<string, string | number>>,
+    env: Readonly<Record<string, string>>,
+  ) {
+    this.#env = env;
     const given = { kubeconfig, managementAddress: '127.0.0.1', managementPort: 0, ...options };
     this.#args = Object.entries(given).map(([name, value]) => `${name}=${value}`);
     this.#process = this.#run();
@@ -17,8 +23,9 @@ export class OperatorProcess implements AsyncDisposable {
   static async start(
     kubeconfig: string,
     options: Readonly<Record<string, string | number>> = {},
+    env: Readonly<Record<string, string>> = {},
   ): Promise<OperatorProcess> {
-    const operator = new OperatorProcess(kubeconfig, options);
+    const operator = new OperatorProcess(kubeconfig, options, env);
     await operator.#started();
     return operator;
   }
@@ -83,7 +90,7 @@ export class OperatorProcess implements AsyncDisposable {
   }
 
   #run(): Running {
-    return gantry(['operator', ...this.#args]);
+    return gantry(['operator', ...this.#args], { env: this.#env });
   }
 
   async #started(): Promise<void> {

@@ -15500,7 +15500,7 @@ spec:
                         maximum: 2147483647
                       inSync:
                         type: integer
-                        description: Members that have all confirmed messages.
+                        description: Members that have all confirmed messages; absent while that is unknown.
                         minimum: 0
                         maximum: 2147483647
                       revision:
@@ -15509,7 +15509,7 @@ spec:
                         maxLength: 253
                       volumes:
                         type: array
-                        description: UIDs of the claims that have every message of the group.
+                        description: UIDs of the claims that the group had when it was last seen with its messages.
                         maxItems: 9
                         items:
                           type: string

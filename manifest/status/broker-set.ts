@@ -129,12 +129,12 @@ const group = block({
   brokers: count('Brokers that it has, also while they are suspended.'),
   masterEpoch: count('How often the group has changed its master.'),
   syncStateSetEpoch: count('How often the set of members in sync has changed.'),
-  inSync: count('Members that have all confirmed messages.'),
+  inSync: count('Members that have all confirmed messages; absent while that is unknown.'),
   revision: text('Revision of the pods, when all have the same.'),
   volumes: Type.Optional(
     Type.Array(Type.String({ maxLength: 64 }), {
       maxItems: MEMBERS_MAX,
-      description: 'UIDs of the claims that have every message of the group.',
+      description: 'UIDs of the claims that the group had when it was last seen with its messages.',
     }),
   ),
   volumeSize: text('Size of its smallest volume.', 32),

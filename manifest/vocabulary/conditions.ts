@@ -31,6 +31,8 @@ export const conditionTypes = {
       Degraded: 'Everything serves, but a broker group has too few copies; the message names it.',
       Creating: 'It is being made for the first time.',
       NotReady: 'A pod is not there or does not serve; the message names it.',
+      NoAnswer:
+        'Unknown: a pod is ready, but does not answer the operator. Clients may still be served.',
       NotRouted: 'A broker group serves, but a name server does not know it yet.',
       ComponentsNotReady: 'A component of the cluster is not ready; the message names it.',
       Suspended: 'It is stopped because the spec says so.',
@@ -198,7 +200,7 @@ export const conditionTypes = {
     needsPerson: {},
     reasons: {
       Survives: 'No component reports a risk.',
-      Unknown: 'A component has no status yet.',
+      Unknown: 'A component has no status yet, or a broker group could not be asked.',
       AtRisk:
         'A component lacks copies, does not wait for them, or has them in one place; the message names each.',
     },

@@ -7,6 +7,7 @@ import type {
   StatedCondition,
 } from '../../manifest/mod.ts';
 import { checkedOf } from './check/report.ts';
+import { isSilent } from '../workload/unit.ts';
 import { type Group, holdsMessages } from './groups.ts';
 import { findRefusal } from './restored-groups.ts';
 import { summaryOf, worstOf } from './summary.ts';
@@ -88,6 +89,11 @@ function backedUpOf(group: Group, nowMs: number): StatedCondition<'BackedUp'> {
     return { type, status: 'Unknown', reason: 'Unknown', message };
   }
   const { dueMs = nowMs, last } = best;
+  const silent = group.brokers.find(isSilent);
+  if (silent !== undefined && (last === undefined || nowMs - dueMs > OVERDUE_MS)) {
+    const message = `${silent.name} does not answer the operator, and may have taken a newer backup`;
+    return { type, status: 'Unknown', reason: 'Unknown', message };
+  }
   if (nowMs - dueMs > OVERDUE_MS) {
     const message = `a backup of ${name} is due since ${show(dueMs)}: it is still being copied, or the group has no master`;
     return { type, status: 'False', reason: 'Overdue', message };

@@ -34,7 +34,7 @@ import {
   waitsForLeader,
 } from './observed.ts';
 import { isRisky, type Plan, workloadOf } from './plan.ts';
-import { inSyncOf, lacksReplicas, whyLacking } from './replication.ts';
+import { inSyncOf, isMasterUnknown, lacksReplicas, whyLacking } from './replication.ts';
 import { retentionConditions } from './retention.ts';
 import { findLeftBehind } from './scaling/following.ts';
 import { awaitsBrokers } from './scaling/new-groups.ts';
@@ -144,7 +144,7 @@ function missingServers(observed: Observed): string[] {
       ? [`Controller "${spec.controllers?.ref?.name}" does not exist`]
       : []),
     ...(groups.some((group) => waitsForLeader(group, observed))
-      ? ['the controllers have no leader yet']
+      ? ['no controller answers as the leader yet']
       : []),
   ];
 }
@@ -155,9 +155,9 @@ function replicationCondition({ observed }: StatusFacts): StatedCondition {
   const wanted = observed.groups.filter(({ isWanted }) => isWanted);
   const without = observed.groups.filter((group) => holdsMessages(group) && !isServing(group));
   if (without.length > 0) {
-    const unknown = without.filter((one) => one.pod?.isReady === true && !isMasterless(one));
-    const names = without.map(({ name }) => name).join(', ');
-    return unknown.length === without.length
+    const masterless = without.filter((one) => !isMasterUnknown(one, spec));
+    const names = (masterless.length > 0 ? masterless : without).map(({ name }) => name).join(', ');
+    return masterless.length === 0
       ? { type, status: 'Unknown', reason: 'Unknown', message: `cannot be asked: ${names}` }
       : { type, status: 'False', reason: 'NoMaster', message: `no master: ${names}` };
   }
@@ -174,10 +174,6 @@ function replicationCondition({ observed }: StatusFacts): StatedCondition {
   }
   const message = 'every group has its master and all of its brokers in sync';
   return { type, status: 'True', reason: 'AllInSync', message };
-}
-
-function isMasterless({ replicas }: ObservedGroup): boolean {
-  return replicas !== undefined && replicas.masterId === undefined;
 }
 
 export function lacksCopies(group: ObservedGroup, { brokerSet: { spec } }: Observed): boolean {
@@ -243,7 +239,8 @@ function readyCondition(observed: Observed, plan: Plan, isStalled: boolean): Sta
       ...missingServers(observed),
       ...down.map((group) => whyNotReady(group, brokerSet.spec)),
     ];
-    return notReadyCondition(down, { isStalled, why });
+    const isUnknown = down.every((group) => isOnlySilent(group, plan, brokerSet.spec));
+    return notReadyCondition(down, { isStalled, why, isUnknown });
   }
   const unrouted = wanted.filter(isMissingRoutes);
   if (unrouted.length > 0) {
@@ -256,6 +253,12 @@ function readyCondition(observed: Observed, plan: Plan, isStalled: boolean): Sta
   const late = findMissingCopies(observed);
   if (late === undefined) return { type, status: 'True', reason: 'AllReady', message };
   return { type, status: 'True', reason: 'Degraded', message: `${message}, but ${late}` };
+}
+
+/** Whether nothing but a missing answer speaks against the group. */
+function isOnlySilent(group: ObservedGroup, plan: Plan, spec: BrokerSet['spec']): boolean {
+  const isClosed = plan.scaling.access.get(group.name) === 'Closed';
+  return isMasterUnknown(group, spec) && !isClosed && !lacksReplicas(group);
 }
 
 export function isReadyGroup(group: ObservedGroup, plan: Plan): boolean {
@@ -288,7 +291,6 @@ function isOpen({ name, file, settings }: ObservedGroup, { scaling }: Plan): boo
 
 function whyNotReady(group: ObservedGroup, spec: BrokerSet['spec']): string {
   const { name, brokers, foreign } = group;
-  const down = brokers.filter((broker) => !isServing(broker));
   if (group.site?.role === 'waiting') {
     return `${name} waits for the other site: see status.site of the cluster`;
   }
@@ -302,8 +304,17 @@ function whyNotReady(group: ObservedGroup, spec: BrokerSet['spec']): string {
     return `${name} refuses messages: ${whyLacking(group)}`;
   }
   if (brokers.length < 2 || foreign !== undefined) return whyNotServing(group);
+  return whyNoMasterServes(group, spec);
+}
+
+function whyNoMasterServes(group: ObservedGroup, spec: BrokerSet['spec']): string {
+  const { name, brokers } = group;
+  const down = brokers.filter((broker) => !isServing(broker));
   const why = down.length === 0 ? 'none was elected yet' : down.map(whyNotServing).join(', ');
-  return `${name} has no master: ${why}`;
+  const isUnknown = isMasterUnknown(group, spec) && down.length > 0;
+  return isUnknown
+    ? `the master of ${name} cannot be asked: ${why}`
+    : `${name} has no master: ${why}`;
 }
 
 /** Why the master refuses messages. For reasons other than a full disk, refers to its log. */

@@ -29,11 +29,32 @@ describe('a group', () => {
     expect(loss).toEqual({
       reason: 'Emptied',
       message:
-        'it-0 began with an empty volume at 1970-01-12T13:45:40Z: all messages that it had are lost, unless you restore a backup from before that time. When you have seen this, annotate the BrokerSet with gantrymq.io/loss-seen=new',
+        'group it-0 began with an empty volume at 1970-01-12T13:45:40Z: all messages that it had are lost, unless you restore a backup from before that time. When you have seen this, annotate the BrokerSet with gantrymq.io/loss-seen=new',
     });
     const later = { brokers: [{ facts: exampleFacts({ oldestMessageMs: NOW_MS - 1000 }) }] };
     expect(volumesOf({ ...facts, ...later }).loss).toBeDefined();
     expect(volumesOf(facts, 'other, new')).toEqual({ uids: ['new'] });
+  });
+
+  test('goes on saying so while it does not answer', () => {
+    const facts = { claims: [newClaim], was: was(OLD) };
+    const { loss } = volumesOf({ ...facts, brokers: [{ facts: empty }] });
+    const silent = exampleGroup(0, {
+      ...facts,
+      brokers: [{ answers: undefined, facts: undefined }],
+    });
+    expect(knownVolumes(silent, {}).loss).toBeUndefined();
+    expect(knownVolumes(silent, {}, [{ message: loss?.message } as never]).loss).toEqual(loss);
+  });
+
+  test('names a former volume that is left, instead of advising a restore', () => {
+    const [former] = exampleGroup(0).brokers;
+    if (former === undefined) throw new TypeError('the group has no broker');
+    const late = { ...former, membership: { group: 'it-0', isInSync: false, isLeader: false } };
+    const brokers = [late, { ...former, claims: [newClaim], facts: empty }];
+    expect(knownVolumes({ name: 'it-0', brokers, was: was(OLD) }, {}).loss?.message).toContain(
+      'it does not serve its former messages, which may still be on data-it-0-0. When',
+    );
   });
 
   test('says nothing about a volume that was restored', () => {
@@ -50,7 +71,7 @@ describe('a group', () => {
     const brokers = [master, { ...copy, membership: inSync }];
     expect(knownVolumes({ ...group, brokers }, {})).toEqual({ uids: [OLD, 'new'] });
     const late = { ...copy, membership: { ...inSync, isInSync: false } };
-    expect(knownVolumes({ ...group, brokers: [master, late] }, {})).toEqual({ uids: [OLD] });
+    expect(knownVolumes({ ...group, brokers: [master, late] }, {})).toEqual({ uids: [OLD, 'new'] });
   });
 
   test('loses nothing when its master changes while the controllers do not answer', () => {

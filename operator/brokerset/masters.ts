@@ -55,6 +55,11 @@ export function successorGates(
   const replicas = replicasInSync(group);
   if (!enabled || broker !== masterOf(group) || replicas.length === 0) return [];
   if (replicas.some((one) => isCaughtUp(one, group, observed))) return [];
+  const silent = replicas.filter(({ facts }) => facts === undefined).map(({ name }) => name);
+  if (silent.length > 0) {
+    const message = `no answer to the operator from ${silent.join(', ')}`;
+    return [{ gate: 'BrokersReachable', message }];
+  }
   const message = `no replica of ${group.name} is within ${maxLagBytes} of its master`;
   return [{ gate: 'SuccessorCaughtUp', message }];
 }

@@ -207,11 +207,13 @@ function isIdle({ areControllersRolling }: Observed, { isUpToDate, roll }: UnitP
 }
 
 function volumesOf(
-  { brokerSet, groups }: Observed,
+  { brokerSet, groups, conditions }: Observed,
   { volumes }: UnitPlan,
 ): Pick<Plan, 'knownVolumes' | 'volumes'> {
   const { annotations } = brokerSet.metadata;
-  const known = new Map(groups.map((one) => [one.name, knownVolumes(one, annotations)] as const));
+  const known = new Map(
+    groups.map((one) => [one.name, knownVolumes(one, annotations, conditions)] as const),
+  );
   const losses = [...known.values()].flatMap(({ loss }) => loss ?? []);
   return {
     knownVolumes: known,

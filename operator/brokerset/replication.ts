@@ -1,5 +1,7 @@
 /** The brokers of a group as replicas: which one is the master, and which are in sync. Pure. */
+import { type BrokerSetSpec, isDledger } from '../../manifest/mod.ts';
 import type { Replica, ReplicaSet } from '../admin/mod.ts';
+import { isServing, isSilent } from '../workload/unit.ts';
 import type { ObservedBroker, ObservedGroup } from './observed.ts';
 
 export function withReplicas(
@@ -46,6 +48,21 @@ function replicaOf(
 
 function hostOf(ip: string): string {
   return ip.includes(':') ? `[${ip}]` : ip;
+}
+
+/**
+ * Whether the group may have a master although none answers. A group has no master only if the
+ * controllers say so, or if no broker that could be the master has a ready pod.
+ */
+export function isMasterUnknown(group: ObservedGroup, spec: BrokerSetSpec): boolean {
+  const { brokers, replicas } = group;
+  if (isServing(group)) return false;
+  // A DLedger broker that knows no master may itself be cut off from the silent ones.
+  if (replicas === undefined || (replicas.masterId === undefined && isDledger(spec))) {
+    return brokers.some(isSilent);
+  }
+  const elected = brokers.find(({ replica }) => replica && replica.id === replicas.masterId);
+  return elected?.pod?.isReady === true;
 }
 
 export function inSyncOf({ brokers, replicas }: ObservedGroup): number | undefined {

@@ -1,23 +1,34 @@
 /** The conditions about disks that cannot be freed, and about messages that were removed unread. Pure. */
 import { DISK_MARGINS, describeCause, isNearRefusal } from '../../admin/mod.ts';
 import type { StatedCondition } from '../../manifest/mod.ts';
+import { isSilent } from '../workload/unit.ts';
 import type { Observed, ObservedGroup } from './observed.ts';
 
 const NAMED_MAX = 5;
+const FILLING = { type: 'DiskFilling', status: 'True', reason: 'Blocked' } as const;
+const REMOVED = { type: 'MessagesRemoved', status: 'True', reason: 'Unread' } as const;
+const WARNINGS = [FILLING, REMOVED];
 
-export function retentionConditions({ groups }: Observed): StatedCondition[] {
+export function retentionConditions({ groups, conditions: before }: Observed): StatedCondition[] {
   const conditions: StatedCondition[] = [];
   const blocked = groups.flatMap(describeBlockedDisk);
   if (blocked.length > 0) {
     const message = summarize(blocked);
-    conditions.push({ type: 'DiskFilling', status: 'True', reason: 'Blocked', message });
+    conditions.push({ ...FILLING, message });
   }
   const removals = groups.flatMap(describeRemovals);
   if (removals.length > 0) {
     const message = summarize(removals);
-    conditions.push({ type: 'MessagesRemoved', status: 'True', reason: 'Unread', message });
+    conditions.push({ ...REMOVED, message });
   }
-  return conditions;
+  const isUnknown = groups.some((one) => one.facts === undefined && one.brokers.some(isSilent));
+  // Only an answer ends a warning.
+  const kept = WARNINGS.flatMap((warning) => {
+    const last = before.find(({ type }) => type === warning.type);
+    const isStated = conditions.some(({ type }) => type === warning.type);
+    return last && isUnknown && !isStated ? [{ ...warning, message: last.message }] : [];
+  });
+  return [...conditions, ...kept];
 }
 
 /** The text has no percentage, so that a filling disk causes no writes to the API server. */

@@ -1,11 +1,12 @@
 /** The status of a broker set, from what was observed, planned and refused. Pure. */
 
-import type {
-  BrokerSetStatus,
-  GroupStatus,
-  MemberStatus,
-  Phase,
-  StatedCondition,
+import {
+  type BrokerSetStatus,
+  type GroupStatus,
+  hasElections,
+  type MemberStatus,
+  type Phase,
+  type StatedCondition,
 } from '../../manifest/mod.ts';
 import { groupBackupStatus, setBackupStatus } from '../backup/set-status.ts';
 import { timeText } from '../kube/mod.ts';
@@ -75,7 +76,7 @@ function groupStatus(group: ObservedGroup, { observed, plan }: StatusFacts): Gro
       masterEpoch: replicas.masterEpoch,
       syncStateSetEpoch: replicas.syncStateSetEpoch,
     }),
-    inSync: inSyncOf(group) ?? (isServing(group) ? 1 : 0),
+    ...inSyncNote(group, observed),
     ...(pod?.revision !== undefined && { revision: pod.revision }),
     ...(operation !== undefined && { operation }),
     ...notesOf(group, plan),
@@ -86,6 +87,15 @@ function groupStatus(group: ObservedGroup, { observed, plan }: StatusFacts): Gro
     ...(holders.length > 0 && { mayKeepLostMessages: holders }),
     members: group.brokers.flatMap((broker) => memberOf(broker) ?? []),
   };
+}
+
+/** Has no number while it is unknown. Without elections, a group has only one broker. */
+function inSyncNote(group: ObservedGroup, { brokerSet }: Observed): Pick<GroupStatus, 'inSync'> {
+  const { brokers } = group;
+  const inSync = inSyncOf(group);
+  if (inSync !== undefined) return { inSync };
+  if (!brokers.some(({ pod }) => pod?.isReady === true)) return { inSync: 0 };
+  return isServing(group) && !hasElections(brokerSet.spec) ? { inSync: 1 } : {};
 }
 
 /** The fields of a group's status that carry state to the next reconcile. */

@@ -7,7 +7,7 @@
 import { type ElectionPreview, generationOf } from '../admin/mod.ts';
 import { type Stall, timeText } from '../kube/mod.ts';
 import { approvalCommand, isApproved } from '../workload/approvals.ts';
-import { isNew } from '../workload/unit.ts';
+import { isNew, isServing } from '../workload/unit.ts';
 import type { Observed, ObservedGroup } from './observed.ts';
 import { isHeldByControllers } from './replication.ts';
 
@@ -29,11 +29,12 @@ const ALL_RUNNING_MS = 15_000;
 /** How long to wait if some brokers are down. A restarting pod or node should be back by then. */
 const SOME_DOWN_MS = 60_000;
 
-/** Since when the group has no serving master. Keeps the last value if controllers do not answer. */
+/** Since when the group has no serving master. Keeps the last value while nobody knows better. */
 export function noMasterSince(group: ObservedGroup, observed: Observed): string | undefined {
   const { replicas, was } = group;
   if (observed.brokerSet.spec.suspend || isNew(group)) return undefined;
-  if (replicas === undefined) return was?.noMasterSince;
+  const isServed = isServing(group) && !isHeldByControllers(group);
+  if (replicas === undefined) return isServed ? undefined : was?.noMasterSince;
   if (replicas.masterId !== undefined && !isHeldByControllers(group)) return undefined;
   return was?.noMasterSince ?? timeText(observed.nowMs);
 }

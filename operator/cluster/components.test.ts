@@ -46,6 +46,16 @@ test('a component in a rolling update is ready but not settled', () => {
   expect(liveChild(component({ ...ready, conditions }))).toMatchObject({ isSettled: false });
 });
 
+test.each([
+  ['Paused', 'ByAnnotation'],
+  ['Stalled', 'HandOverFailed'],
+])('a component that is %s is settled only when all pods have its image', (type, reason) => {
+  const conditions = [...ready.conditions, condition(type, 'True', reason)];
+  const isSettledWith = (updatedReplicas: number) =>
+    liveChild(component({ ...ready, conditions, replicas: 3, updatedReplicas })).isSettled;
+  expect([isSettledWith(2), isSettledWith(3)]).toEqual([false, true]);
+});
+
 test('a component that is not ready says what its claims wait for', () => {
   const notReady = { ...condition('Ready', 'False', 'NotReady'), message: 'pod a-0 is not ready' };
   const volumes = (status: 'True' | 'False') => ({

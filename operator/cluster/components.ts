@@ -71,6 +71,8 @@ export interface LiveChild {
   readonly problems: readonly Problem[];
   /** Why the component would not survive the loss of a node or zone. */
   readonly risks: readonly string[];
+  /** Why it is unknown whether the component would survive that. */
+  readonly doubts?: readonly string[];
   readonly work: Work | undefined;
   readonly version: string | undefined;
   /** The number in the component's spec that `kubectl scale` changes. */
@@ -107,6 +109,7 @@ export function liveChild(component: LiveComponent): LiveChild {
     isPaused: isPaused(component),
     phase: status.phase,
     risks: risksOf(component),
+    doubts: safetyMessages(component, 'Unknown'),
     scale: spec[scaleField(kind)],
     version: runningVersion(component, said),
     volumeFloor: status.volumeFloor,
@@ -199,11 +202,16 @@ const SAFE: readonly string[] = ['ReplicationHealthy', 'Spread'] satisfies Condi
 const ASYNC = 'with durability: Async, the loss of a master loses acknowledged messages';
 
 /** The risks in the component's spec and status. An outdated status counts too: pods move slowly. */
-function risksOf({ spec: { durability, replicas = 1 }, status }: LiveComponent): string[] {
-  const reported = (status?.conditions ?? [])
-    .filter(({ type, status: is }) => SAFE.includes(type) && is !== 'True')
-    .map(({ message }) => message);
+function risksOf(component: LiveComponent): string[] {
+  const { durability, replicas = 1 } = component.spec;
+  const reported = safetyMessages(component, 'False');
   return durability === 'Async' && replicas > 1 ? [...reported, ASYNC] : reported;
+}
+
+function safetyMessages({ status }: LiveComponent, wanted: Condition['status']): string[] {
+  return (status?.conditions ?? [])
+    .filter(({ type, status: is }) => SAFE.includes(type) && is === wanted)
+    .map(({ message }) => message);
 }
 
 /** Why the component is not ready. Includes pending claims, because pods cannot start without them. */

@@ -226,6 +226,17 @@ describe('an upgrade', () => {
   });
 });
 
+test('missing answers make the cluster unknown, and hide no known fault', () => {
+  const silent = main({ isReady: false, reason: 'NoAnswer', doubts: ['cannot be asked: a'] });
+  const statesWith = (other: LiveChild) =>
+    ['Ready', 'Redundant'].map(
+      (type) => conditionOf(statusOf({ children: [other, silent] }), type)?.status,
+    );
+  expect(statesWith(servers())).toEqual(['Unknown', 'Unknown']);
+  const down = servers({ isReady: false, reason: 'NotReady', risks: ['it has only one pod'] });
+  expect(statesWith(down)).toEqual(['False', 'False']);
+});
+
 test('every status fits its schema, so that the API server takes it', () => {
   const unusable = { reason: 'InvalidSpec', message: 'x' } as const;
   const statuses = [

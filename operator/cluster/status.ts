@@ -263,12 +263,14 @@ function redundancyOf({ children }: Observed, { missing }: PhaseFacts): StatedCo
   if (missing.length > 0 || children.some(({ phase }) => phase === undefined)) {
     return { type, status: 'Unknown', reason: 'Unknown', message: 'a component has no status yet' };
   }
-  const each = children.flatMap((child) =>
-    child.risks.map((one) => `${shownChild(child)}: ${one}`),
-  );
-  return each.length === 0
-    ? { type, status: 'True', reason: 'Survives', message: 'no component reports a risk' }
-    : { type, status: 'False', reason: 'AtRisk', message: each.join('\n') };
+  const listed = (field: 'doubts' | 'risks'): string =>
+    children
+      .flatMap((child) => (child[field] ?? []).map((one) => `${shownChild(child)}: ${one}`))
+      .join('\n');
+  const [risks, doubts] = [listed('risks'), listed('doubts')];
+  if (risks !== '') return { type, status: 'False', reason: 'AtRisk', message: risks };
+  if (doubts !== '') return { type, status: 'Unknown', reason: 'Unknown', message: doubts };
+  return { type, status: 'True', reason: 'Survives', message: 'no component reports a risk' };
 }
 
 const PAUSED = `nothing is changed while the annotation ${annotations.paused.name} is "true"`;
@@ -291,10 +293,7 @@ function readyOf(facts: StatusFacts, { missing, upgrade }: PhaseFacts): StatedCo
   const unready = observed.children.filter(({ isReady, isDeleting }) => !isReady && !isDeleting);
   const own = facts.unusable ?? facts.plan.stalled;
   if (own !== undefined) return ready('Stalled', own.message);
-  if (unready.length > 0) {
-    const each = unready.map((child) => `${shownChild(child)}: ${child.message}`);
-    return ready('ComponentsNotReady', each.join('\n'));
-  }
+  if (unready.length > 0) return componentsNotReady(unready);
   if (missing.length > 0) return ready('Creating', `still to be created: ${missing.join(', ')}`);
   if (upgrade !== undefined) {
     return ready('ComponentsNotReady', `${upgrade.step} gets ${upgrade.to}`);
@@ -302,6 +301,13 @@ function readyOf(facts: StatusFacts, { missing, upgrade }: PhaseFacts): StatedCo
   const pending = facts.security?.pending ?? facts.exposure?.pending;
   if (pending !== undefined) return ready('ComponentsNotReady', pending);
   return allReady(observed.children);
+}
+
+function componentsNotReady(unready: readonly LiveChild[]): StatedCondition {
+  const message = unready.map((child) => `${shownChild(child)}: ${child.message}`).join('\n');
+  return unready.every(({ reason }) => reason === 'NoAnswer')
+    ? { type: 'Ready', status: 'Unknown', reason: 'NoAnswer', message }
+    : { type: 'Ready', status: 'False', reason: 'ComponentsNotReady', message };
 }
 
 function allReady(children: readonly LiveChild[]): StatedCondition {

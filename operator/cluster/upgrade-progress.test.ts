@@ -155,7 +155,8 @@ test('whatever interrupts an upgrade, no version falls, and it ends once, with t
         await step(it);
         for (const one of upgraded) expect(it.wanted(one), one.name).toBe(NEW);
         for (const one of it.components) if (it.wanted(one) === NEW) upgraded.add(one);
-        if (it.ends.length > 0 || it.status.version === NEW) expect(it.pods).not.toContain(OLD);
+        const isDeclared = it.ends.length > 0 || it.status.version === NEW;
+        expect(isDeclared ? it.pods : []).not.toContain(OLD);
       }
       for (const one of it.components) one.halt = undefined;
       it.pause(false);

@@ -11,7 +11,7 @@ import { creationProblem } from './pod-events.ts';
 import { pausedCondition, riskCondition, rollingCondition } from './rolling-update/conditions.ts';
 import { configCondition } from './settings/condition.ts';
 import type { SetFacts } from './stateful-set-facts.ts';
-import { isNew, isServing, type ObservedUnit, whyNotServing } from './unit.ts';
+import { isNew, isServing, isSilent, type ObservedUnit, whyNotServing } from './unit.ts';
 import { durableCondition, volumesCondition } from './volumes/condition.ts';
 import type { VolumeProblem } from './volumes/plan.ts';
 
@@ -114,11 +114,21 @@ function beingDeleted(
   });
 }
 
+interface NotReady {
+  readonly isStalled: boolean;
+  readonly why?: readonly string[];
+  /** Whether only answers are missing, so that the units may well serve. */
+  readonly isUnknown?: boolean;
+}
+
 export function notReadyCondition(
   down: readonly ObservedUnit[],
-  { isStalled, why = down.map(whyNotServing) }: { isStalled: boolean; why?: readonly string[] },
+  { isStalled, why = down.map(whyNotServing), isUnknown = down.every(isSilent) }: NotReady,
 ): StatedCondition {
   const reason: ReasonOf<'Ready'> = down.every(isNew) ? 'Creating' : 'NotReady';
+  if (isUnknown && !isStalled && reason === 'NotReady') {
+    return { type: 'Ready', status: 'Unknown', reason: 'NoAnswer', message: why.join('; ') };
+  }
   return {
     type: 'Ready',
     status: 'False',

@@ -85,6 +85,11 @@ export function isServing({ pod, answers }: Pick<ObservedUnit, 'pod' | 'answers'
   return pod?.isReady === true && answers === true;
 }
 
+/** Whether Kubernetes sees the unit serve, but the operator gets no answer. Its state is unknown. */
+export function isSilent({ pod, answers }: Pick<ObservedUnit, 'pod' | 'answers'>): boolean {
+  return pod?.isReady === true && answers !== true;
+}
+
 /** Whether the unit has never served. */
 export function isNew({ was }: Pick<ObservedUnit, 'was'>): boolean {
   return was?.phase === undefined || was.phase === 'Pending' || was.phase === 'Creating';

@@ -231,7 +231,9 @@ function heldByMembers(
   const members = units.filter((unit) => unit !== next && groupOf(unit) === groupOf(next));
   const late = members.filter(({ membership }) => membership?.isInSync !== true);
   if (late.length === 0) return settlingGates(members, options);
-  return [{ gate: 'ReplicasInSync', message: `not in sync: ${namesOf(late)}` }];
+  const isKnown = late.every(({ membership }) => membership?.isInSync === false);
+  const what = isKnown ? 'not in sync' : 'not known to be in sync';
+  return [{ gate: 'ReplicasInSync', message: `${what}: ${namesOf(late)}` }];
 }
 
 function heldByOthers(

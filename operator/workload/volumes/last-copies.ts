@@ -31,7 +31,8 @@ export function lastCopies(units: readonly UnitWithClaims[]): ReadonlyMap<string
       const going = claims.find(({ isDeleting }) => isDeleting);
       if (going === undefined || pod === undefined || hasCopy(unit, units)) return [];
       const { name: claim, volume = 'of the claim' } = going;
-      const message = `claim ${claim} is being deleted: its data is lost when pod ${pod.name} stops, unless volume ${volume} has the reclaim policy Retain`;
+      const fate = mayHaveCopy(unit, units) ? 'may be lost' : 'is lost';
+      const message = `claim ${claim} is being deleted: its data ${fate} when pod ${pod.name} stops, unless volume ${volume} has the reclaim policy Retain`;
       return [[name, message] as const];
     }),
   );
@@ -53,13 +54,21 @@ export function keptWithPods({ units, storage, keptData }: Keeping): ReadonlyMap
   );
 }
 
+function mayHaveCopy(unit: UnitWithClaims, units: readonly UnitWithClaims[]): boolean {
+  return keptBeside(unit, units).some(({ membership }) => membership?.isInSync === undefined);
+}
+
 function hasCopy(unit: UnitWithClaims, units: readonly UnitWithClaims[]): boolean {
+  return keptBeside(unit, units).some(({ membership }) => membership?.isInSync === true);
+}
+
+/** The members of the unit's group whose claims stay. */
+function keptBeside(unit: UnitWithClaims, units: readonly UnitWithClaims[]): UnitWithClaims[] {
   const group = unit.membership?.group;
-  return units.some(
+  return units.filter(
     ({ claims, membership }) =>
       group !== undefined &&
       membership?.group === group &&
-      membership.isInSync === true &&
       !claims.some(({ isDeleting }) => isDeleting),
   );
 }

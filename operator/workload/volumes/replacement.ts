@@ -10,7 +10,7 @@ import { parseDurationMs, type RecoverySpec, type StorageSpec } from '../../../m
 import { type Stall, timeText } from '../../kube/mod.ts';
 import { type ClaimFacts, isMoving } from '../claim-facts.ts';
 import type { PodFacts } from '../pod-facts.ts';
-import { isServing, type ObservedUnit } from '../unit.ts';
+import { isServing, isSilent, type ObservedUnit } from '../unit.ts';
 import type { KeptData } from './last-copies.ts';
 import type { VolumeProblem } from './plan.ts';
 
@@ -95,8 +95,20 @@ function planLost(
   const command = deletionCommand(namespace, claim, pod.name);
   const advice = isSafe
     ? `Other pods have its data. If its node is gone for good, run \`${command}\`. ${automation(unit)}`
-    : `No running pod is known to have all of its data. Bring its node back, or restore a backup. To go on without this volume, run \`${command}\``;
+    : adviceWithoutCopy(othersOf(unit, units), command);
   return { problem: { reason: 'Lost', message: `${what}. ${advice}` } };
+}
+
+function adviceWithoutCopy(others: readonly ObservedUnit[], command: string): string {
+  const silent = others.filter(isSilent).map(({ name }) => name);
+  const isInSyncUnknown = others.some(
+    (one) => isServing(one) && one.membership?.isInSync === undefined,
+  );
+  if (silent.length > 0 || isInSyncUnknown) {
+    const who = silent.length > 0 ? silent.join(', ') : 'those who know which pods are in sync';
+    return `It is unknown whether other pods have its data: the operator gets no answer from ${who}`;
+  }
+  return `No running pod is known to have all of its data. Bring its node back, or restore a backup. To go on without this volume, run \`${command}\``;
 }
 
 function deletionCommand(namespace: string, claim: string, pod: string): string {

@@ -15,7 +15,7 @@ export interface ClusterView {
   readonly namespace: string;
   readonly name: string;
   /** `Partly` means that only some broker groups accept messages, or that no proxy is ready. */
-  readonly serves: 'Yes' | 'Partly' | 'No';
+  readonly serves: 'Yes' | 'Partly' | 'Unknown' | 'No';
   readonly groups: number;
   readonly readyGroups: number;
   readonly version: string | null;
@@ -68,8 +68,11 @@ interface GroupView {
   readonly phase: string | null;
   /** Pod of the master. */
   readonly master: string | null;
+  /** The ready pods that do not answer the operator. One of them may be the master. */
+  readonly silent: readonly string[];
   readonly brokers: number;
-  readonly inSync: number;
+  /** Null if it is unknown. */
+  readonly inSync: number | null;
 }
 
 export function clusterView(
@@ -85,7 +88,7 @@ export function clusterView(
   return {
     namespace: metadata.namespace,
     name: metadata.name,
-    serves: servesOf(components, { groups, readyGroups }),
+    serves: isUnanswered(sets, ready) ? 'Unknown' : servesOf(components, { groups, readyGroups }),
     groups,
     readyGroups,
     version: status.version ?? null,
@@ -144,6 +147,12 @@ function proxyEndpointsOf({ status }: LiveCluster['cluster']): ClusterView['prox
   return status?.endpoints?.filter(({ name }) => name.startsWith('proxy-')) ?? [];
 }
 
+/** Whether all that speaks against the cluster is that brokers do not answer the operator. */
+function isUnanswered(sets: readonly BrokerSetObject[], ready: Condition | undefined): boolean {
+  const readiness = sets.map(({ status }) => findCondition(status?.conditions, 'Ready'));
+  return ready?.reason === 'NoAnswer' && readiness.some((one) => one?.reason === 'NoAnswer');
+}
+
 /** Whether the cluster serves clients, which takes at least one name server and one broker group. */
 function servesOf(
   components: readonly ComponentObject[],
@@ -200,11 +209,14 @@ function componentView(component: ComponentObject): ComponentView {
 }
 
 function groupView(group: GroupStatus, { spec }: BrokerSetObject): GroupView {
+  // The API server drops empty lists.
+  const { members = [] }: Partial<GroupStatus> = group;
   return {
     name: group.name,
     phase: group.phase ?? null,
     master: group.master?.pod ?? null,
+    silent: members.filter(({ ready, role }) => ready && role === 'Unknown').map(({ pod }) => pod),
     brokers: spec.replicas,
-    inSync: group.inSync ?? 0,
+    inSync: group.inSync ?? null,
   };
 }

@@ -62,7 +62,7 @@ test('what needs a person comes first and whole, then what is under way and what
           ],
           groupStatus: [
             ...(first === undefined ? [] : [first]),
-            { index: 1, name: second?.name ?? '', members: [] },
+            { index: 1, name: second?.name ?? '', inSync: 0, members: [] },
           ],
         },
       },
@@ -86,6 +86,18 @@ Under way:
   BrokerSet/orders-main: orders-main-0-0 is next
     waits for ReplicasInSync: For brokers: all others of the group are in sync.`);
   expect(shown(troubled)).toMatch(/^orders-main-1 {2}- {6}NONE {13}0 of 3$/m);
+});
+
+test('brokers that do not answer the operator are not said to be down', () => {
+  const conditions = [condition('Ready', 'Unknown', 'NoAnswer', 'no answer')];
+  const members = [{ pod: 'orders-main-0-0', ready: true, role: 'Unknown' as const }];
+  const groupStatus = [{ index: 0, name: 'orders-main-0', members }];
+  const text = shown({
+    cluster: { ...orders, status: { ...orders.status, conditions } },
+    components: [{ ...main, status: { readyGroups: 0, conditions, groupStatus } }],
+  });
+  expect(text).toContain('MAY SERVE, BUT DOES NOT ANSWER THE OPERATOR: 0 of 2 broker groups are');
+  expect(text).toMatch(/^orders-main-0 +- +UNKNOWN +\? of 3$/m);
 });
 
 test('an old status says so before all else', () => {

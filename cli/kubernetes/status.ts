@@ -40,6 +40,7 @@ export async function status(
 const SERVES: Readonly<Record<ClusterView['serves'], string>> = {
   Yes: 'serves',
   Partly: 'SERVES ONLY PARTLY',
+  Unknown: 'MAY SERVE, BUT DOES NOT ANSWER THE OPERATOR',
   No: 'DOES NOT SERVE',
 };
 
@@ -67,7 +68,7 @@ function headline(view: ClusterView): string {
   const { namespace, name, groups, readyGroups, version, phase } = view;
   const release = version === null ? '' : `, version ${version}`;
   const state = phase === null || phase === 'Ready' ? '' : ` (${phase})`;
-  const what = `${readyGroups} of ${groups} broker groups take messages`;
+  const what = `${readyGroups} of ${groups} broker groups ${view.serves === 'Unknown' ? 'are known to ' : ''}take messages`;
   return `${namespace}/${name} ${SERVES[view.serves]}${state}: ${what}${release}`;
 }
 
@@ -111,11 +112,11 @@ function componentTable({ components }: ClusterView): string {
 }
 
 function groupTable({ brokerGroups }: ClusterView): string {
-  const rows = brokerGroups.map(({ name, phase, master, inSync, brokers }) => [
+  const rows = brokerGroups.map(({ name, phase, master, silent, inSync, brokers }) => [
     name,
     phase ?? '-',
-    master ?? 'NONE',
-    `${inSync} of ${brokers}`,
+    master ?? (silent.length > 0 ? 'UNKNOWN' : 'NONE'),
+    `${inSync ?? '?'} of ${brokers}`,
   ]);
   return rows.length === 0 ? '' : table(['BROKER GROUP', 'PHASE', 'MASTER', 'IN SYNC'], rows);
 }

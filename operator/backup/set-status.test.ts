@@ -68,6 +68,13 @@ test.each([
   ]);
 });
 
+test('a backup is not called overdue while a broker that may have taken it is silent', () => {
+  const { brokers, ...group } = groupOf(0, covers(1, 2, { backupDueTimestamp: 180_000 }), {});
+  const silent = brokers.map((one, index) => (index === 0 ? one : { ...one, answers: undefined }));
+  const [condition] = backupConditions(setOf({ ...group, brokers: silent }));
+  expect(condition).toMatchObject({ type: 'BackedUp', status: 'Unknown' });
+});
+
 const ended = 'its container ended: {"msg":"Started"}\nCannot restore group "shop-0": why';
 test.each<[GroupRestore, string, string, string]>([
   ['Restored', '', 'Done', 'the groups are restored'],

@@ -348,6 +348,15 @@ describe('a broker set', () => {
     expect(kube.find(resources.statefulSets, 'it-0')?.metadata.uid).not.toBe(set?.metadata.uid);
   });
 
+  test('counts no pod as updated if it gets another image while it is paused', async () => {
+    putSet();
+    await serve();
+    mark({ annotations: { 'gantrymq.io/paused': 'true' } });
+    expect((await reconcileOnce()).updatedReplicas).toBe(1);
+    putSet({ image: 'gantry:other' });
+    expect((await reconcileOnce()).updatedReplicas).toBe(0);
+  });
+
   test('changes nothing while it is paused or being deleted', async () => {
     putSet();
     mark({ annotations: { 'gantrymq.io/paused': 'true' } });

@@ -209,14 +209,17 @@ function componentView(component: ComponentObject): ComponentView {
 }
 
 function groupView(group: GroupStatus, { spec }: BrokerSetObject): GroupView {
-  // The API server drops empty lists.
-  const { members = [] }: Partial<GroupStatus> = group;
   return {
     name: group.name,
     phase: group.phase ?? null,
     master: group.master?.pod ?? null,
-    silent: members.filter(({ ready, role }) => ready && role === 'Unknown').map(({ pod }) => pod),
+    silent: silentPods(group),
     brokers: spec.replicas,
     inSync: group.inSync ?? null,
   };
+}
+
+/** The API server drops empty lists, so `members` may be missing. */
+function silentPods({ members = [] }: Partial<GroupStatus>): string[] {
+  return members.filter(({ ready, role }) => ready && role === 'Unknown').map(({ pod }) => pod);
 }

@@ -90,7 +90,9 @@ class Upgraded {
   async reconcileWithoutStatus(): Promise<void> {
     const error = new Error('the operator has ended');
     this.kube.refusal = { plural: 'rocketmqclusters', error };
-    await this.reconcile().catch((thrown: unknown) => expect(thrown).toBe(error));
+    await this.reconcile().catch((thrown: unknown) => {
+      if (thrown !== error) throw thrown;
+    });
     this.kube.refusal = undefined;
   }
 

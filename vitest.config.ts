@@ -97,7 +97,6 @@ const leftOut = byForm({
     'test/kubernetes/campaigns/left-out-fields.test.ts',
     'test/kubernetes/with-api-server/{add-ons,api-server,kubelet,prometheus,set-load}.test.ts',
     'test/kubernetes/campaigns/{interrupted-upgrades,unreachable-brokers}.test.ts',
-    'test/kubernetes/with-api-server/{add-ons,api-server,kubelet,prometheus}.test.ts',
     'test/kubernetes/with-api-server/{chart-install,crd-age,external,kubectl-plugin}.test.ts',
     'test/kubernetes/with-api-server/{api-versions,nameserver-change,older-crds,replication-rules}.test.ts',
     'test/kubernetes/with-api-server/brokerset-{pending,under-load}.test.ts',

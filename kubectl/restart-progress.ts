@@ -1,6 +1,6 @@
 /** How many pods of a cluster the operator has replaced since a restart was requested. */
 
-import { annotations, labels } from '../manifest/mod.ts';
+import { annotations, BACKUP_CHECK, labels } from '../manifest/mod.ts';
 import { findCondition, shownName, type WorkProgress, workOf } from './cluster-view.ts';
 import type { Kubectl } from './kubectl.ts';
 import {
@@ -34,10 +34,10 @@ export function restartProgress(
   labelled: readonly Workload[],
 ): WorkProgress {
   // Skip a Proxy that only refers to the cluster: it has the cluster's label, but is not restarted.
-  // Skip the dashboard too: it is restarted, but nothing waits for it.
+  // Skip the dashboard too: it is restarted, but nothing waits for it. The check of a backup is no server.
   const ownProxy = components.find(({ kind }) => kind === 'Proxy')?.metadata.name;
   const workloads = labelled
-    .filter((one) => containerOf(one) !== 'dashboard')
+    .filter((one) => !['dashboard', BACKUP_CHECK].includes(containerOf(one)))
     .filter(
       (one) =>
         containerOf(one) !== 'proxy' || one.metadata.labels?.[labels.instance.name] === ownProxy,

@@ -180,6 +180,21 @@ test('restored messages keep their retention without `restore`, and later groups
   });
 });
 
+test('they also keep it in a set that is created again on its claims', async () => {
+  const world = new Restoring(backupsOf('shop-main-0'));
+  await world.put('main').run();
+  const { retentionStartsAt = 'none' } = world.fileOf('main-0');
+  const { kube } = world;
+  kube.put({ kind: 'BrokerSet', metadata: { name: 'main', finalizers: [] } } as never);
+  kube.delete(resources.brokerSets, 'main');
+  for (const kind of Object.values(resources).filter((one) => one !== resources.claims)) {
+    for (const { metadata } of kube.context.caches.of(kind).all()) kube.delete(kind, metadata.name);
+  }
+  await world.put('main', { restore: undefined }).run();
+  expect(world.statusOf()?.groupStatus?.[0]).not.toHaveProperty('restore');
+  expect(world.fileOf('main-0')).toMatchObject({ retentionStartsAt });
+});
+
 test.each([0, 1])(
   '`restore` fills nothing of a cluster that ran with %i groups',
   async (groups) => {

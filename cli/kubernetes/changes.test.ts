@@ -74,6 +74,9 @@ describe('restart', () => {
     expect(errors).toBe('');
   });
 
+  const labels = { 'app.kubernetes.io/component': 'backup-check' };
+  const checking = { ...fresh, metadata: { ...fresh.metadata, labels } };
+
   test.each([
     ['an old pod', [set, fresh, old], false],
     ['a missing pod', [set, fresh], false],
@@ -83,6 +86,7 @@ describe('restart', () => {
       [set, fresh, { ...fresh, metadata: { ...fresh.metadata, deletionTimestamp: 'now' } }],
       false,
     ],
+    ['an old pod beside the check of a backup', [set, fresh, old, checking], false],
     ['none of them', [set, fresh, fresh], true],
   ])('is waited for while there is %s', (_what, workloads, isDone) => {
     expect(restartProgress({ ...live, cluster }, workloads).isDone).toBe(isDone);

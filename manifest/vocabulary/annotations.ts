@@ -133,6 +133,11 @@ export const annotations = {
     by: 'operator',
     doc: 'On a claim: the `tierId` of its group, and the UID of the claim. A copy of the claim gets another id.',
   },
+  restoredAt: {
+    name: 'gantrymq.io/restored-at',
+    by: 'operator',
+    doc: 'On a claim of a restored group: the time from which the age of its restored messages is counted.',
+  },
   drainedAt: {
     name: 'gantrymq.io/drained-at',
     by: 'operator',

@@ -47,8 +47,17 @@ export interface Group extends Pick<ObservedUnit, 'name' | 'isWanted' | 'set' | 
 export interface GroupBucket {
   readonly id: string;
   readonly restore: GroupRestore | undefined;
+  /** From when the age of restored messages is counted. */
+  readonly restoredAt?: string | undefined;
   /** The options for the group's `broker.conf`. */
   readonly properties: Properties;
+}
+
+export interface MarkRestored {
+  readonly kind: 'MarkRestored';
+  readonly claim: string;
+  readonly uid: string;
+  readonly at: string;
 }
 
 /** Whether the group may hold messages. For a group that is being removed, true until it stops. */
@@ -75,25 +84,47 @@ export function withBuckets<G extends Group>(
   { spec, written = spec, others = [] }: BucketSpecs,
 ): readonly G[] {
   const { metadata, status } = object;
-  const hasRestore = spec.restore !== undefined || groups.some(({ was }) => was?.restore);
+  const hasRestore =
+    spec.restore !== undefined || groups.some((one) => one.was?.restore ?? restoredAtOf(one));
   if (spec.backup === undefined && !hasRestore) return groups;
   // All sets of a cluster share this id. A cluster that is created again gets a new id.
   const id = (controllerOf(object) ?? metadata).uid.slice(0, ID_LENGTH);
   const first = spec.restore && firstStateOf(spec, status, others);
   const named = [...activeGroups(spec), ...written.retire];
-  const startsLater =
-    Date.parse(spec.config['retentionStartsAt'] ?? '') > Date.parse(metadata.creationTimestamp);
   return groups.map((group) => {
     const restore = restoreOf(group, spec) ?? (first && (isUnused(group) ? first : 'Skipped'));
-    // A later group needs no such time: all of its messages are newer.
-    const hasOld = restore !== undefined && !startsLater;
+    const restoredAt = restore === undefined ? restoredAtOf(group) : metadata.creationTimestamp;
     const properties = {
       ...backupProperties(spec, id),
-      ...(hasOld && { retentionStartsAt: metadata.creationTimestamp }),
+      ...retentionProperties(spec, restoredAt),
       ...(restore === 'Restoring' && restoreProperties(spec, group.index, named)),
     };
-    return { ...group, bucket: { id, restore, properties } };
+    return { ...group, bucket: { id, restore, restoredAt, properties } };
   });
+}
+
+/** The claims outlive the set, so they remember the time of the restore. */
+export function restoreMarks(groups: readonly Group[]): MarkRestored[] {
+  return groups.flatMap(({ bucket, claims }) => {
+    const at = bucket?.restoredAt;
+    if (at === undefined) return [];
+    return claims
+      .filter(({ isDeleting, restoredAt }) => !isDeleting && restoredAt !== at)
+      .map(({ name, uid }) => ({ kind: 'MarkRestored', claim: name, uid, at }) as const);
+  });
+}
+
+function restoredAtOf({ claims }: Group): string | undefined {
+  return claims.map(({ restoredAt }) => restoredAt).find(Boolean);
+}
+
+/** A later time in `config` holds. */
+function retentionProperties(
+  { config }: BrokerSetSpec,
+  restoredAt: string | undefined,
+): Properties {
+  const isLater = Date.parse(config['retentionStartsAt'] ?? '') > Date.parse(restoredAt ?? '');
+  return restoredAt === undefined || isLater ? {} : { retentionStartsAt: restoredAt };
 }
 
 /** The state in which a group begins now. Groups that are added during a restore are restored too. */

@@ -103,8 +103,12 @@ function mark(action: Mark, acting: Acting): Promise<void> {
       return markDrained(action, acting);
     case 'MarkInSync':
       return markInSync(action, acting);
-    case 'MarkTierId':
-      return markTierId(action, acting);
+    case 'MarkRestored':
+      return annotateClaim(action, { [annotations.restoredAt.name]: action.at }, acting);
+    case 'MarkTierId': {
+      const { id, uid } = action;
+      return annotateClaim(action, { [annotations.tierId.name]: `${id} ${uid}` }, acting);
+    }
   }
 }
 
@@ -113,8 +117,12 @@ async function markDrained({ claims }: MarkDrained, acting: Acting): Promise<voi
   for (const claim of claims) await markClaim(acting, claim, { drainedAt });
 }
 
-async function markTierId({ claim, id, uid }: MarkTierId, { object, context }: Acting) {
-  const metadata = { annotations: { [annotations.tierId.name]: `${id} ${uid}` } };
+async function annotateClaim(
+  { claim, uid }: Pick<MarkTierId, 'claim' | 'uid'>,
+  marks: Readonly<Record<string, string>>,
+  { object, context }: Acting,
+): Promise<void> {
+  const metadata = { annotations: marks };
   const key = { namespace: object.metadata.namespace, name: claim };
   await context.client.patch(resources.claims, key, { metadata }, { uid });
 }

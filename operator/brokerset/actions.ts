@@ -2,6 +2,7 @@
  * The actions of a broker set's plan, as data: tests assert on them, `act.ts` carries them out.
  * Each is idempotent, and the next observation shows whether it was done.
  */
+import type { MarkRestored } from '../backup/groups.ts';
 import type { RetryRestore } from '../backup/restored-groups.ts';
 import type {
   DisruptiveUnitAction,
@@ -22,6 +23,7 @@ export type QuietAction =
   | MarkClaim
   | MarkDrained
   | MarkInSync
+  | MarkRestored
   | MarkTierId
   | RetryRestore;
 
@@ -42,6 +44,7 @@ const ofSet: Readonly<Record<SetAction['kind'], true>> = {
   MarkClaim: true,
   MarkDrained: true,
   MarkInSync: true,
+  MarkRestored: true,
   MarkTierId: true,
   RemoveBroker: true,
   RemoveGroup: true,

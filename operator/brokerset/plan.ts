@@ -17,7 +17,7 @@ import {
   type Properties,
   parseDurationMs,
 } from '../../manifest/mod.ts';
-import { holdsMessages } from '../backup/groups.ts';
+import { holdsMessages, restoreMarks } from '../backup/groups.ts';
 import { restoreRetries, withoutAnsweredRefusal } from '../backup/restored-groups.ts';
 import type { Stall } from '../kube/mod.ts';
 import { approvalCommand, isApproved } from '../workload/approvals.ts';
@@ -124,6 +124,7 @@ export function plan(observed: Observed, keys: KeyTable): Plan {
           ...inSyncMarks(observed),
           ...claimMarks(observed, replicas),
           ...tierMarks(observed),
+          ...restoreMarks(groups),
           ...restoreRetries(groups),
           ...quietActions(units, settingsPlans),
           ...(scaling.copy === undefined ? [] : [scaling.copy]),

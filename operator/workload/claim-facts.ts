@@ -31,6 +31,8 @@ export interface ClaimFacts {
   /** The value of the owner annotation; undefined for a claim that no pod of ours has used. */
   readonly owner: string | undefined;
   readonly drainedAt: string | undefined;
+  /** Present if the claim's group was restored from a backup. */
+  readonly restoredAt?: string | undefined;
   /** The annotated tier id. Absent if the annotation names another UID, as on a copied claim. */
   readonly tierId?: string;
   /** Whether the claim has the annotations that keep Argo CD from deleting it. */
@@ -63,6 +65,7 @@ export function claimFacts({ metadata, spec, status = {} }: LiveClaim): ClaimFac
     uid: metadata.uid,
     owner: marks[annotations.owner.name],
     drainedAt: marks[annotations.drainedAt.name],
+    restoredAt: marks[annotations.restoredAt.name],
     ...tierIdOf(marks, metadata.uid),
     // Check only that the annotations exist, because a person may have chosen other values.
     isGuarded: Object.keys(leftByArgoCd).every((name) => marks[name] !== undefined),

@@ -40,21 +40,18 @@ test('backups in S3 restore the messages up to a time, unless an object is damag
     return await running.done(code);
   };
   const list = async () => JSON.parse(await run(['list', '-o', 'json'])) as Listed[];
+  const backedUp = {
+    backupEndpoint: endpoint,
+    backupBucket: BUCKET,
+    backupPrefix: 'mq/one',
+    backupTrustCertPath: ca,
+    backupId: 'first',
+  };
+  const ofRole = { backupStsEndpoint: endpoint, backupRoleArn: ROLE_ARN, backupTokenPath: token };
   await using original = await startBroker({
     address: '127.0.183.1:10911',
     folder: join(scratch.path, 'original'),
-    options: {
-      ...SIZES,
-      backupEndpoint: endpoint,
-      backupBucket: BUCKET,
-      backupPrefix: 'mq/one',
-      backupStsEndpoint: endpoint,
-      backupRoleArn: ROLE_ARN,
-      backupTokenPath: token,
-      backupTrustCertPath: ca,
-      backupId: 'first',
-      backupSchedule: '*/3 * * * * *',
-    },
+    options: { ...SIZES, ...backedUp, ...ofRole, backupSchedule: '*/3 * * * * *' },
   });
   await original.process.seen(/Took a backup/);
   await send(original, 0, EARLY);
@@ -86,16 +83,28 @@ test('backups in S3 restore the messages up to a time, unless an object is damag
   const expected = [...Array(EARLY).keys(), 5000].map((number) => `message ${number}`);
   expect(await served(copy, 'message 5000')).toEqual(expected);
 
+  const check = async (keys: Readonly<Record<string, string>>, code = 0) => {
+    const options = { ...SIZES, ...backedUp, ...keys, brokerName: 'broker-a' };
+    const file = optionFile(join(scratch.path, 'check.conf'), options);
+    await using running = gantry(['backups', 'check', '-c', file, '--scratch', scratch.path]);
+    return await running.done(code);
+  };
+  const ofAgent = { backupPodIdentityEndpoint: agent.url, backupTokenPath: token };
+  for (const keys of [ofRole, ofAgent]) expect(await check(keys)).toContain('is whole');
+
   const [first] = (await s3.client.listObjects('/', 'mq/one/DefaultCluster/log/')) ?? [];
   await s3.client.putObject(first?.Key ?? '', 'damaged');
   expect(await run(restoreInto('damaged'), 1, byRole)).toContain(
     'is damaged: its checksum does not match',
   );
 
+  expect(await check({ backupCredentialsPath: s3.credentialsPath }, 9)).toContain('is damaged');
+
   const wrong = join(scratch.path, 'wrong');
   mkdirSync(wrong);
   writeFileSync(join(wrong, 'AWS_ACCESS_KEY_ID'), KEYS.AWS_ACCESS_KEY_ID);
   writeFileSync(join(wrong, 'AWS_SECRET_ACCESS_KEY'), 'mistyped');
+  expect(await check({ backupCredentialsPath: wrong }, 1)).toContain('Cannot check');
   const refusal = await run(['list'], 1, ['--credentials', wrong]);
   expect(refusal).toContain('403 SignatureDoesNotMatch; check the access key and its secret');
   expect(`${refusal}${original.process.output}`).not.toMatch(/of-the-tests|eyJ/);

@@ -79,9 +79,18 @@ test('it stays alone while it restores, even if the controllers know an earlier 
 });
 
 test('the others start without the options of the restore, and no pod is replaced for that', () => {
-  const after = planned({ ...down, file: first.file, replicas: inSync(true) });
+  const after = planned({
+    ...down,
+    file: first.file,
+    replicas: inSync(true),
+    was: was('Restoring'),
+  });
   expect(after).toMatchObject({ state: 'Restored', pods: 3, template: first.template });
   expect(Object.keys(after.file).filter((key) => key.startsWith('restore'))).toEqual([]);
+});
+
+test('the file names the backups until the status has the restore, however often its write fails', () => {
+  expect(planned({ file: first.file, was: undefined })).toEqual(first);
 });
 
 test('a group that is added while another one waits for its restore is restored too', () => {
@@ -90,7 +99,7 @@ test('a group that is added while another one waits for its restore is restored 
 });
 
 describe('nothing is restored', () => {
-  const restored = planned({ file: first.file }).file;
+  const restored = planned({ file: first.file, was: was('Restoring') }).file;
   test.each([
     ['after all objects and volumes are lost', { ...unused, was: was('Restored') }, 'Restored'],
     ['if an old file comes back', { ...down, file: first.file, was: was('Restored') }, 'Restored'],

@@ -144,9 +144,14 @@ function restoreOf(group: Group, spec: BrokerSetSpec): GroupRestore | undefined 
   if (before !== undefined && before !== 'Restoring') return before;
   // The status is written after `broker.conf`, so the status may be one step behind.
   const isUnderWay = file === undefined ? before === 'Restoring' : isRestoring(file);
-  if (!isUnderWay && before === undefined) return undefined;
+  if (before === undefined) return isUnderWay ? unrecordedOf(group) : undefined;
   if (findRefusal(group)?.hasNoBackup) return 'Empty';
   return isUnderWay ? progressOf(group, spec) : 'Restored';
+}
+
+/** Only `broker.conf` knows of the restore. It must say so until the status does, or nothing would. */
+function unrecordedOf({ set }: Group): GroupRestore {
+  return (set?.replicas ?? 1) > 1 ? 'Restored' : 'Restoring';
 }
 
 /** Without `restore`, a person has given the restore up: see `findRestoreHold`. */

@@ -3,6 +3,7 @@
  * every write is recorded. Fields that a server-side apply omits are kept, which is sufficient for
  * a single field manager.
  */
+import { GUARD_FIELD_MANAGER } from '../../../manifest/mod.ts';
 import type { ClusterAccess } from '../../../operator/admin/mod.ts';
 import {
   type Cache,
@@ -122,9 +123,10 @@ export class KubeContext {
         this.#note('apply', resource, keyOf(desired));
         return Promise.resolve(this.#write(resource, desired as unknown as Json) as never);
       },
-      applyStatus: (resource, key, status) => {
+      applyStatus: (resource, key, applied, manager = '') => {
         this.#note('status', resource, key);
-        const { status: _status, ...rest } = this.#require(resource, key);
+        const { status: before, ...rest } = this.#require(resource, key);
+        const status = withApplied((before ?? {}) as Status, applied, manager);
         return Promise.resolve(this.#keep(resource, { ...rest, status }) as never);
       },
       patch: (resource, key, patch, options) => {
@@ -254,6 +256,28 @@ function pathOf({ plural }: Resource, key: Key): string {
 
 function unexpected(): never {
   throw new Error('A reconciler waits for nothing');
+}
+
+interface Status {
+  readonly accepted?: unknown;
+  readonly conditions?: readonly { readonly type: string }[];
+}
+
+/** A status has two field managers: the guard, and the kind's reconciler. Each replaces its own part. */
+function withApplied(before: Status, applied: Status, manager: string): Status {
+  const [ofGuard, ofKind] = manager === GUARD_FIELD_MANAGER ? [applied, before] : [before, applied];
+  const { accepted: _accepted, ...rest } = ofKind;
+  const { accepted } = ofGuard;
+  const conditions = [
+    ...(ofKind.conditions ?? []).filter(({ type }) => type !== 'ChangeHeld'),
+    ...(ofGuard.conditions ?? []).filter(({ type }) => type === 'ChangeHeld'),
+  ];
+  const hasConditions = conditions.length > 0 || ofKind.conditions !== undefined;
+  return {
+    ...rest,
+    ...(accepted !== undefined && { accepted }),
+    ...(hasConditions && { conditions }),
+  };
 }
 
 /** Applies a JSON merge patch (RFC 7386). */

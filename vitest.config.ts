@@ -103,6 +103,7 @@ const leftOut = byForm({
     'test/kubernetes/with-api-server/restore.test.ts',
     'test/kubernetes/with-api-server/cluster-{alerts,changes,leaving-set,monitoring,renewal,turns}.test.ts',
     'test/kubernetes/with-api-server/operator-{neighbours,outage,unlucky}.test.ts',
+    'test/kubernetes/with-api-server/team-limits.test.ts',
     // `.ci/run` runs `upgrade` alone, in the quick form.
     'test/kubernetes/with-nodes/!(backup|charts|outside|replicated-group).test.ts',
   ],

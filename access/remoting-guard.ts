@@ -189,7 +189,8 @@ export class RemotingGuard {
     const { request, row, listedAs, isChange } = known;
     if (row.actions === undefined) return undefined;
     const isByAdmin = row.isForTenants === true && noteAdministered(command, user);
-    const needs = () => (isByAdmin ? [] : needsOf(request, row, command, this.#context));
+    const needsNoRule = isByAdmin || row.isForEveryUser === true;
+    const needs = () => (needsNoRule ? [] : needsOf(request, row, command, this.#context));
     return this.guard.check({
       request,
       listedAs,

@@ -227,6 +227,7 @@ export {
   type TransactionState,
 } from './transactions/open-transactions.ts';
 export { changeUsers, forgetBrokerGroup, isRefused } from './users/changes.ts';
+export { listOwnLimits, type OwnLimitsRow } from './users/own-limits.ts';
 export { type FoundUsers, usersOfPlainAcl } from './users/plain-acl.ts';
 export {
   applyImport,

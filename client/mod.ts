@@ -9,7 +9,13 @@ export type {
   TenantInfo,
   UserInfo,
 } from '../protocol/bodies/mod.ts';
-export { clusterUseOf, type TenantUse } from '../protocol/bodies/mod.ts';
+export {
+  clusterUseOf,
+  DEFAULT_USERS_MAX,
+  TENANT_LIMIT_NAMES,
+  type TenantLimit,
+  type TenantUse,
+} from '../protocol/bodies/mod.ts';
 export type { Credentials } from '../protocol/mod.ts';
 export { Failure, type FailureName, roleCredentials } from '../protocol/mod.ts';
 export type { ClientCredentials } from '../remoting/mod.ts';

@@ -119,6 +119,7 @@ async function outcomesOf(
 }
 
 const CLOSED: Outcome[] = ['refused', 'refused', 'refused', 'served'];
+const FOR_EVERY_USER: Outcome[] = ['refused', 'refused', 'served', 'served'];
 const OPEN: Outcome[] = ['served', 'served', 'served', 'served'];
 const UNKNOWN: Outcome[] = ['unknown', 'unknown', 'unknown', 'unknown'];
 
@@ -140,8 +141,10 @@ describe.each([
         if (row.onlyFrom) callers.splice(2, 2, ADMIN, roleCredentials(SERVERS, row.onlyFrom));
         const request = requestOf(name, row, index % 2 === 0);
         const outcomes = await outcomesOf(cluster, callers, request, () => addressOf(cluster));
-        expect(outcomes, name).toEqual(CLOSED);
-        note(port, name, row.onlyFrom ?? row.actions?.join(', ') ?? '', outcomes);
+        const isOwn = name === 'GET_OWN_LIMITS';
+        expect(outcomes, name).toEqual(isOwn ? FOR_EVERY_USER : CLOSED);
+        const needs = isOwn ? 'any user' : (row.onlyFrom ?? row.actions?.join(', '));
+        note(port, name, needs ?? '', outcomes);
         if (name === 'HAND_OVER') await cluster.sleep(5000);
       }
     }));

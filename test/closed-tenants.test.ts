@@ -5,10 +5,12 @@ import type { CommandRow, Consent } from '../cli/admin/command-table.ts';
 import * as groups from '../cli/admin/groups/changes.ts';
 import { resetGroup } from '../cli/admin/groups/offset-reset.ts';
 import * as topics from '../cli/admin/topics/changes.ts';
+import { showOwnLimits } from '../cli/admin/users/own-limits.ts';
 import { tenantCommands } from '../cli/admin/users/tenant-commands.ts';
 import * as users from '../cli/admin/users/users.ts';
 import {
   brokerRequests,
+  CLIENT_USER,
   type Credentials,
   type RequestRow,
   responseCodes,
@@ -72,6 +74,41 @@ test('a team serves itself with commands, in all broker groups', () =>
     await expect(remove()).rejects.toThrow('delete its users first');
     for (const user of ['shop%app', 'lead']) await users.remove(team, { user }, agree);
     await remove();
+  }));
+
+test('each user reads its own quota and the limits and use of its tenant, and nothing of others', () =>
+  ClosedCluster.run({}, async (it) => {
+    await it.addGroup('other');
+    const platform = terminalOf(it);
+    await runTenant('create', platform, { tenant: 'shop', limit: { topics: 5 } });
+    await runTenant('create', platform, { tenant: 'hidden', limit: { topics: 777 } });
+    for (const name of ['shop%a', 'shop%b', 'hidden%c']) {
+      await topics.createTopic(platform, name, {});
+    }
+    await runTenant('grant', platform, { tenant: 'hidden', actions: 'Sub', topic: 'shop%a' });
+    const limitsOf = async (who: Credentials) => {
+      const at = terminalOf(it, who);
+      await showOwnLimits(at, {});
+      return at.printed.join('\n');
+    };
+    const quota = { sendMessages: 40 };
+    const app = await createUser(platform, { user: 'shop%app', tenant: 'shop', quota });
+    const alone = await createUser(platform, { user: 'alone', quota: { connections: 9 } });
+    const ofApp = await limitsOf(app);
+    expect(ofApp).toMatch(/^shop%app +sendMessages=40 +shop +shop% +group,other$/m);
+    expect(ofApp).toMatch(/^topics +2 +5$[^]*^groups +0 +not set$[^]*^users +1 +100$/m);
+    expect(await limitsOf(alone)).toMatch(/^USER .*\nalone +connections=9 +- +- +group,other$/);
+    const { code } = brokerRequests.GET_OWN_LIMITS;
+    const fields = { [CLIENT_USER]: 'shop%app' };
+    expect((await it.call(app, { code })).body.toString()).not.toMatch(/hidden|777|alone/);
+    expect((await it.call(alone, { code, fields })).body.toString()).not.toContain('shop');
+    await expect(limitsOf({ ...app, secretKey: 'wrong' })).rejects.toThrow('Cannot sign in');
+  }));
+
+test('a broker that only logs refusals tells nobody the limits of the user that it claims to be', () =>
+  ClosedCluster.run({ brokers: ['accessLogOnly=true'] }, async (it) => {
+    const at = terminalOf(it, { ...ADMIN, secretKey: 'wrong' });
+    await expect(showOwnLimits(at, {})).rejects.toThrow('does not check who signs in');
   }));
 
 test('a cluster moves into tenants while its applications send', () =>

@@ -1,7 +1,7 @@
 /** Shows what tenants use, in answers and in metrics. */
 import { type ConnectionQuota, findAdministered } from '../../access/mod.ts';
-import { tenantUse } from '../../protocol/bodies/mod.ts';
-import type { brokerRequests } from '../../protocol/mod.ts';
+import { ownLimits, type TenantUse, tenantUse } from '../../protocol/bodies/mod.ts';
+import { type brokerRequests, Failure } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
 import type { BrokerMeter } from '../metrics.ts';
 import type { Users } from '../users/users.ts';
@@ -17,18 +17,29 @@ export interface ShownParts {
   readonly connections: ConnectionQuota;
 }
 
-export function useHandlers(
-  parts: ShownParts,
-): Pick<Handlers<typeof brokerRequests>, 'GET_TENANT_USE' | 'COPY_TENANT_USE'> {
-  const { sharing } = parts;
+type UseRequest = 'GET_TENANT_USE' | 'GET_OWN_LIMITS' | 'COPY_TENANT_USE';
+
+export function useHandlers(parts: ShownParts): Pick<Handlers<typeof brokerRequests>, UseRequest> {
+  const { sharing, users } = parts;
   return {
-    GET_TENANT_USE: ({ command }) => {
-      const table = new Map<string, Map<string, number>>();
-      for (const use of usesOf(parts, findAdministered(command))) {
-        const ofTenant = table.get(use.tenant) ?? new Map<string, number>();
-        table.set(use.tenant, ofTenant.set(use.limit, sharing.usedInGroup(use)));
+    GET_TENANT_USE: ({ command }) => ({
+      body: tenantUse.encode(useTableOf(parts, findAdministered(command))),
+    }),
+
+    GET_OWN_LIMITS: ({ connection: { userName } }) => {
+      const user = users.find(userName);
+      if (user === undefined) {
+        const reason = 'this broker does not check who signs in, so no limits of users apply';
+        throw new Failure('NoPermission', `Cannot show your limits: ${reason}`);
       }
-      return { body: tenantUse.encode(table) };
+      const { bounds, quota } = user;
+      const tenant = bounds && {
+        limits: bounds.limits,
+        name: bounds.name,
+        prefixes: bounds.prefixes,
+      };
+      const use = tenant === undefined ? new Map() : useTableOf(parts, tenant.name);
+      return { body: ownLimits.encode({ quota, tenant, use, user: userName }) };
     },
 
     COPY_TENANT_USE: ({ header }) => ({ body: sharing.answer(header) }),
@@ -45,6 +56,15 @@ export function observeUse(parts: ShownParts, metrics: BrokerMeter, role: { isMa
     };
   metrics.gantry_tenant_use.observe(shown((use) => usedHere(use) + use.elsewhere));
   metrics.gantry_tenant_limit.observe(shown(({ max }) => max));
+}
+
+function useTableOf(parts: ShownParts, only: string | undefined): TenantUse {
+  const table = new Map<string, Map<string, number>>();
+  for (const use of usesOf(parts, only)) {
+    const ofTenant = table.get(use.tenant) ?? new Map<string, number>();
+    table.set(use.tenant, ofTenant.set(use.limit, parts.sharing.usedInGroup(use)));
+  }
+  return table;
 }
 
 /** Users and connections are limited elsewhere, and counted here only to be shown. */

@@ -103,6 +103,10 @@ export const eventReasons = {
   Synced: { type: 'Normal', doc: 'A topic or group was written to brokers.' },
   Adopted: { type: 'Normal', doc: 'A topic or group that existed is managed from now on.' },
   DriftRepaired: { type: 'Normal', doc: 'A setting that somebody had changed was restored.' },
+  LimitsNotShown: {
+    type: 'Warning',
+    doc: "The ConfigMap with a tenant's limits cannot be written or removed in one of its namespaces.",
+  },
   QueueShrinkStarted: { type: 'Normal', doc: 'Queues are closed for writing, to be removed.' },
   QueueShrinkFinished: { type: 'Normal', doc: 'The queues that were closed are gone.' },
   LeavingSet: {

@@ -32,6 +32,10 @@ export const labels = {
     doc: 'On a pod of a broker with replicas: `true` while it keeps up with its master. The disruption budget counts these pods.',
   },
   brokerGroup: { name: 'gantrymq.io/broker-group', doc: 'Name of the broker group.' },
+  tenant: {
+    name: 'gantrymq.io/tenant',
+    doc: "On a ConfigMap in a team's namespace: the tenant whose limits and use it shows.",
+  },
 } as const satisfies Readonly<Record<string, LabelRow>>;
 
 export type LabelName = (typeof labels)[keyof typeof labels]['name'];

@@ -51,6 +51,7 @@ export {
   type Verb,
 } from './objects/resources.ts';
 export { applyChild, sweep } from './reconciling/apply.ts';
+export { findDrift } from './reconciling/drift.ts';
 export type { Context, Follow, Outcome, Reconciler } from './reconciling/reconciler.ts';
 export { Reconcilers, type ReconcilersOptions } from './reconciling/reconcilers.ts';
 export { writeStatus } from './reconciling/status.ts';

@@ -36,7 +36,8 @@ import {
 import { tenantsOf, whyContested } from '../topics-and-groups/tenancy.ts';
 import { keepOtherUsers, type OtherUsers } from './other-users.ts';
 import { differences, settingsOf, type TenantSettings } from './settings.ts';
-import { otherUsersField, tenantFacts, withCaveat, withOtherUsers } from './status.ts';
+import { hideLimitsOfDeleted, showLimits } from './shown-limits.ts';
+import { otherUsersField, readTenant, tenantFacts, withCaveat, withOtherUsers } from './status.ts';
 
 const USE_POLL_MS = 30_000;
 
@@ -82,10 +83,7 @@ async function reconcile(object: LiveEntity, context: Context): Promise<Outcome>
   const tenant = 'manifest' in read ? read.manifest : undefined;
   const name = nameForClients(object);
   const endsAccess = tenant?.spec.otherUsers !== 'Keep';
-  const wanted: Wanted =
-    'manifest' in read
-      ? { ...read.manifest.spec, name, brokerSets: [], endsAccess }
-      : { unusable: read };
+  const wanted = wantedOf(read, name, endsAccess);
   const seen = needingAuth(await observeEntity(kind, object, wanted, context));
   const planned = planEntity(seen.observed, {
     settingsFor: ({ found }) => {
@@ -96,23 +94,36 @@ async function reconcile(object: LiveEntity, context: Context): Promise<Outcome>
   });
   const facts = { object, name, cluster: seen.cluster, context };
   const plan = endsAccess ? await afterUsers(planned, seen, facts) : planned;
+  // The Tenant is gone once `act` drops its finalizer.
+  await hideLimitsOfDeleted(object, name, context);
   const refusals = await act({ kind, ...facts }, plan.actions);
   const isOurs = isClaimed(object, kind) || plan.actions.some((one) => one.kind === 'Claim');
   const done = withRefusals(plan, refusals);
   const { said, otherUsers } =
     tenant && isOurs ? await complete({ object, tenant }, seen, done, context) : { said: done };
   if (said.conditions.length > 0) {
+    const report = isOurs && (await readTenant(name, seen, context));
     await writeStatus(context, resources.tenants, object, {
       ...entityStatus(object, said, { extra: [], nowMs: context.clock.wallMs() }),
-      ...(isOurs && {
+      ...(report && {
         tenantName: name,
         ...otherUsersField(object, otherUsers),
-        ...(await tenantFacts(object, name, seen, context)),
+        ...tenantFacts(object, report),
       }),
       brokers: syncedBrokers(seen.observed, plan),
     });
+    if (report) await showLimits(object, name, report, context);
   }
   return { requeueAfterMs: Math.min(said.requeueAfterMs ?? Infinity, USE_POLL_MS) };
+}
+
+function wantedOf(
+  read: ReturnType<typeof readObject<'Tenant'>>,
+  name: string,
+  endsAccess: boolean,
+): Wanted {
+  if (!('manifest' in read)) return { unusable: read };
+  return { ...read.manifest.spec, name, brokerSets: [], endsAccess };
 }
 
 /** A deleted Tenant stays until all its other users are disabled. */

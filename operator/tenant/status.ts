@@ -7,29 +7,34 @@ import type { Seen } from '../topics-and-groups/observe.ts';
 import { firstOf, withPending, withProblem } from '../topics-and-groups/status.ts';
 import type { LiveTenant } from '../topics-and-groups/tenancy.ts';
 import type { OtherUsers } from './other-users.ts';
+import type { TenantReport } from './shown-limits.ts';
 
 const SHOWN_MAX = 500;
 
-/**
- * The tenant's status fields. If no broker reports the tenant, the old prefixes and grants are kept,
- * because other objects need them.
- */
-export async function tenantFacts(
-  { status }: LiveTenant,
+export async function readTenant(
   name: string,
   { cluster, scope }: Seen<unknown>,
   { access, signal }: Context,
-): Promise<object> {
+): Promise<TenantReport> {
   const found = scope.answers.flatMap(({ tenants }) => tenants).find((one) => one.name === name);
-  if (found === undefined) {
-    return { prefixes: status?.prefixes ?? [], granted: status?.granted ?? [] };
-  }
+  if (found === undefined) return {};
   const answers = await Promise.all(
     cluster.groups.map(async ({ address }) =>
       address === undefined ? undefined : await access.tenantUse(address, signal),
     ),
   );
-  const use = answers.every((one) => one !== undefined) && clusterUseOf(answers).get(name);
+  const isComplete = answers.every((one) => one !== undefined);
+  return { found, use: isComplete ? clusterUseOf(answers).get(name) : undefined };
+}
+
+/**
+ * The tenant's status fields. If no broker reports the tenant, the old prefixes and grants are kept,
+ * because other objects need them.
+ */
+export function tenantFacts({ status }: LiveTenant, { found, use }: TenantReport): object {
+  if (found === undefined) {
+    return { prefixes: status?.prefixes ?? [], granted: status?.granted ?? [] };
+  }
   const shown = found.received.slice(0, SHOWN_MAX);
   return {
     prefixes: found.prefixes,

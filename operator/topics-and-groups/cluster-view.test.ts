@@ -41,6 +41,7 @@ function cachesOf(objects: readonly KubeObject[]): Caches {
       ownedBy: ({ uid }) =>
         held.filter(({ metadata }) => metadata.ownerReferences?.some((one) => one.uid === uid)),
       labelled: (label, value) => held.filter(({ metadata }) => metadata.labels?.[label] === value),
+      watches: () => true,
       hasSynced: true,
     };
   };

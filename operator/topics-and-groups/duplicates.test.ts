@@ -51,6 +51,7 @@ function cachesOf(objects: readonly KubeObject[]): Caches {
       all: () => held,
       ownedBy: () => [],
       labelled: () => [],
+      watches: () => true,
       hasSynced: true,
     };
   };

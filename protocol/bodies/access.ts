@@ -24,6 +24,15 @@ const quota = body({
 });
 export type Quota = BodyOf<typeof quota>;
 
+/** Only in Gantry: what any user may know about its own limits. `use` has only the user's tenant. */
+export const ownLimits = body({
+  quota: maybe(quota),
+  tenant: maybe(body({ limits: tableOf(whole), name: text, prefixes: listOf(text) })),
+  use: tableOf(tableOf(whole)),
+  user: text,
+});
+export type OwnLimits = BodyOf<typeof ownLimits>;
+
 export const RATE_QUOTAS = [
   'sendMessages',
   'sendBytes',

@@ -211,6 +211,16 @@ export const accessRequests = {
     responseBody: bodies.tenantUse,
     whenAbsent: ['REQUEST_CODE_NOT_SUPPORTED'],
   },
+  GET_OWN_LIMITS: {
+    code: 52_082,
+    doc: 'For each user, without a rule: its own quota, and the limits and use of its tenant.',
+    servedBy,
+    isForEveryUser: true,
+    actions: ['get'],
+    request: nothing,
+    response: nothing,
+    responseBody: bodies.ownLimits,
+  },
   COPY_TENANT_USE: {
     code: 52_081,
     doc: 'For another broker: the rates of tenants here. With a position, also what they have here.',

@@ -397,6 +397,11 @@ export const bodySamples = [
     bodies.tenantEntry,
     '{"settings":{"limits":{},"prefixes":["t%"],"weight":1},"version":1}',
   ],
+  [
+    'ownLimits',
+    bodies.ownLimits,
+    '{"quota":{"connections":2},"tenant":{"limits":{"topics":9},"name":"t","prefixes":["t%"]},"use":{"t":{"topics":5}},"user":"u"}',
+  ],
   ['tenantUse', bodies.tenantUse, '{"t":{"topics":5}}'],
   ['useReport', bodies.useReport, '{"demand":{},"process":"p","use":{"t":{"timers":5}}}'],
   ['userTable', bodies.userTable, '{"users":{}}'],

@@ -13,6 +13,7 @@ import {
 } from '../command-table.ts';
 
 const load = () => import('./users.ts');
+const loadOwnLimits = () => import('./own-limits.ts');
 const loadTakeOver = () => import('./take-over.ts');
 
 const user = argument('<user>', 'its name, which clients call their access key');
@@ -46,6 +47,11 @@ export const userCommands: CommandTable = {
     doc: 'show the users',
     options: { cluster },
     run: async (it, options) => (await load()).showUsers(it, options),
+  }),
+  limits: command({
+    doc: 'show your own quota, and the limits and use of your tenant; every user may do this',
+    options: { cluster },
+    run: async (it, options) => (await loadOwnLimits()).showOwnLimits(it, options),
   }),
   create: command({
     doc: 'create a user on all broker groups that lack it',

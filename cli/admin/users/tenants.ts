@@ -2,10 +2,11 @@
 
 import * as admin from '../../../admin/mod.ts';
 import { CommandError } from '../../../command/mod.ts';
-import { DEFAULT_USERS_MAX, type Grant, TENANT_LIMIT_NAMES } from '../../../protocol/bodies/mod.ts';
+import { DEFAULT_USERS_MAX, type Grant } from '../../../protocol/bodies/mod.ts';
 import type { Consent } from '../command-table.ts';
 import type { Invocation } from '../invocation.ts';
 import { type Columns, jsonText, rowsText } from '../rows.ts';
+import { useText } from './own-limits.ts';
 import { onAll, type Selection, showLimits, withMasters } from './users.ts';
 
 interface TenantOptions extends Selection {
@@ -44,15 +45,7 @@ export async function describe(invocation: Invocation, options: TenantOptions): 
   const limits = { users: DEFAULT_USERS_MAX, ...tenant.limits };
   const tables = [
     rowsText(form, [tenant], tenantColumns),
-    rowsText(
-      form,
-      TENANT_LIMIT_NAMES.map((name) => ({ name })),
-      {
-        WHAT: ({ name }) => name,
-        USE: ({ name }) => String(tenant.use[name] ?? 0),
-        LIMIT: ({ name }) => String(limits[name] ?? 'not set'),
-      },
-    ),
+    useText(invocation, { limits, use: tenant.use }),
     ...(grants.length > 0 ? [rowsText(form, grants, grantColumns)] : []),
   ];
   invocation.print(tables.join('\n\n'));

@@ -2,6 +2,7 @@
 import {
   type AclInfo,
   type Grant,
+  type OwnLimits,
   type Policy,
   type StoredUser,
   type TenantChange,
@@ -211,6 +212,11 @@ export async function tenants(broker: Server): Promise<readonly TenantInfo[]> {
 /** The tenants' usage on one broker. `clusterUseOf` combines the answers of all masters. */
 export async function tenantUse(broker: Server): Promise<TenantUse> {
   return (await broker.find('GET_TENANT_USE', 'read the use of the tenants', {})) ?? new Map();
+}
+
+/** The limits of the user that signs the request, and its tenant's usage on one broker. */
+export function ownLimits(broker: Server): Promise<OwnLimits> {
+  return broker.ask('GET_OWN_LIMITS', 'read your limits', {});
 }
 
 /** If `actions` is empty, removes the grant. */

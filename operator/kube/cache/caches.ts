@@ -12,6 +12,8 @@ export interface Cache<T extends KubeObject> {
   /** The children of `owner` in its namespace. Owner references elsewhere could be forged. */
   ownedBy(owner: Pick<KubeObject['metadata'], 'uid' | 'namespace'>): readonly T[];
   labelled(label: string, value: string): readonly T[];
+  /** Whether the operator watches the namespace. It must not write to any other. */
+  watches(namespace: string): boolean;
   /** Whether a complete list has been received since the start. */
   readonly hasSynced: boolean;
 }

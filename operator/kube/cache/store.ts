@@ -73,6 +73,10 @@ export class Store<T extends KubeObject = KubeObject> implements Cache<T> {
     return index.find(value);
   }
 
+  watches(namespace: string): boolean {
+    return this.#scopes.includes(ALL) || this.#scopes.includes(namespace);
+  }
+
   /** Registers `onChange`, which is called in order, after each change is stored. */
   observe(onChange: OnChange<T>): void {
     this.#onChange.push(onChange);

@@ -43,6 +43,8 @@ export class KubeContext {
   refusal: { readonly plural: string; readonly error: Error } | undefined;
   /** Plurals of the kinds that add-ons have installed, perhaps after an API version and a space. */
   readonly addOns = new Set<string>();
+  /** Namespaces that the operator does not watch. */
+  readonly unwatched = new Set<string>();
   assignsUsers = false;
   tokenIssuer = () => Promise.resolve({ issuer: 'https://kubernetes', keys: [{ kid: 'first' }] });
   nowMs = Date.parse('2026-01-01T00:00:00Z');
@@ -159,6 +161,7 @@ export class KubeContext {
         ),
       labelled: (label, value) =>
         this.#all(resource).filter(({ metadata }) => metadata.labels?.[label] === value),
+      watches: (namespace) => !this.unwatched.has(namespace),
       hasSynced: true,
     };
   }

@@ -23,6 +23,7 @@ const OURS: readonly string[] = [
   'COPY_USERS',
   'COPY_TENANT_USE',
   'GET_TENANT_USE',
+  'GET_OWN_LIMITS',
   'EXCHANGE_SITE_REPORTS',
   'OPEN_LOG_STREAM',
   'GET_SITE_STATUS',

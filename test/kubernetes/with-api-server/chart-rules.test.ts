@@ -19,6 +19,7 @@ import {
   formatGroups,
   LOCAL_RUNBOOK_URL,
   operatorRules,
+  prometheusRule,
 } from '../../../operator/monitoring/mod.ts';
 import { root } from '../../../tools/tree.ts';
 import { conditionCases } from '../alerts/condition-series.ts';
@@ -419,7 +420,7 @@ function filledIn(text: string, { labels, value = '' }: Case): string {
 }
 
 /** The output of promtool; empty if all expectations are met. */
-async function verdict(rule: AlertRule, one: Case): Promise<string> {
+async function verdict(rule: AlertRule, one: Case, rulesFile = file): Promise<string> {
   const tests = join(folder, `${rule.alert}.yaml`);
   const { quietAt, firesAt, labels } = one;
   const expectation = {
@@ -432,7 +433,7 @@ async function verdict(rule: AlertRule, one: Case): Promise<string> {
     },
   };
   const text = stringify({
-    rule_files: [file],
+    rule_files: [rulesFile],
     evaluation_interval: '1m',
     tests: [
       {
@@ -473,6 +474,22 @@ test.each(alerts.map((rule) => [rule.alert, rule] as const))('%s', async (alert,
   const one = cases[alert];
   if (one === undefined) throw new Error(`There are no series for ${alert}`);
   expect(await verdict(rule, one)).toBe('');
+});
+
+test('an alert that the spec changes fires at the new threshold, after the new time, with the new severity', async () => {
+  const tuning = { threshold: 1200, for: '2m', severity: 'info' } as const;
+  const spec = {
+    brokerSets: [{ name: 'main' }],
+    monitoring: { alerts: { GantryTransactionUndecided: tuning } },
+  };
+  const metadata = { namespace: 'mq', name: 'orders', labels: {}, annotations: {} };
+  const tuned = join(folder, 'tuned.yaml');
+  writeFileSync(tuned, stringify(prometheusRule({ metadata, spec } as never).spec));
+  const rule = alerts.find(({ alert }) => alert === 'GantryTransactionUndecided');
+  const usual = cases['GantryTransactionUndecided'];
+  if (rule === undefined || usual === undefined) throw new Error('There is no such alert');
+  const sooner = { ...usual, quietAt: '22m', firesAt: '23m', value: '23m 0s' };
+  expect(await verdict({ ...rule, severity: 'info' }, sooner, tuned)).toBe('');
 });
 
 test('an expectation that does not hold is found', async () => {

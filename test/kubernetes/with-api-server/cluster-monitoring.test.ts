@@ -59,6 +59,13 @@ const PATIENT = { timeout: 90_000 };
 const condition = (expected: Readonly<Record<string, string>>) =>
   world.awaitCondition('rocketmqclusters', 'orders', { type: 'MonitoringApplied', ...expected });
 
+const conditionSeries = (labels: Readonly<Record<string, string>>) =>
+  world.operator.metric('gantry_operator_cluster_condition', {
+    cluster_namespace: 'default',
+    cluster: 'orders',
+    ...labels,
+  });
+
 test('without the kinds, Enabled says what is missing, Auto makes nothing, and the cluster is made', async () => {
   await monitored({ prometheusRule: 'Enabled', dashboards: true });
   await condition({ status: 'False', reason: 'KindMissing' });
@@ -103,6 +110,29 @@ test('what watches a cluster and is as it should be is not written to, and put r
   expect(world.proxy.mutations.filter(isOfMonitoring)).toHaveLength(before + 1);
 });
 
+test('single alerts change, a misspelt name is a condition and a metric, and a misspelt field is refused', async () => {
+  const alerts = { GantryConsumerLag: { threshold: 77, for: '2h' }, GantryDiskFul: {} };
+  await monitored({ alerts });
+  await condition({ status: 'False', reason: 'InvalidAlert' });
+  expect(JSON.stringify(await find('PrometheusRule'))).toMatch(/> 77 \* 1000[^}]*}.*"for":"2h"/);
+  await expect.poll(() => conditionSeries({ reason: 'InvalidAlert' }), PATIENT).toBe(1);
+  const tuned = (tuning: object) => monitored({ alerts: { GantryConsumerLag: tuning } });
+  await expect(tuned({ treshold: 1 })).rejects.toThrow('treshold');
+  await expect(tuned({ for: '30s1h' })).rejects.toThrow('should match');
+  await tuned({ enabled: false });
+  await condition({ status: 'True', reason: 'Applied' });
+  expect(JSON.stringify(await find('PrometheusRule'))).not.toContain('GantryConsumerLag');
+});
+
+test('an edit that waits shows in the metric that names the cluster', async () => {
+  const held = { type: 'NeedsAction', status: 'True', reason: 'ChangeHeld' };
+  expect(await conditionSeries(held)).toBe(0);
+  await world.patch('rocketmqclusters', 'orders', { spec: { deletionPolicy: 'Delete' } });
+  await expect.poll(() => conditionSeries(held), PATIENT).toBe(1);
+  await world.patch('rocketmqclusters', 'orders', { spec: { deletionPolicy: null } });
+  await expect.poll(() => conditionSeries(held), PATIENT).toBe(0);
+});
+
 test('what is switched off goes', async () => {
   await monitored({ podMonitor: 'Disabled', prometheusRule: 'Auto', dashboards: false });
   await expect.poll(kinds, PATIENT).toEqual(['PrometheusRule']);
@@ -114,4 +144,5 @@ test('all of it goes with the cluster', async () => {
   await expect.poll(kinds, PATIENT).toEqual(['PodMonitor', 'PrometheusRule', 'ConfigMap']);
   await world.server.kubectl(['delete', 'rmq', 'orders', '--wait=false']);
   await expect.poll(kinds, PATIENT).toEqual([]);
+  await expect.poll(() => conditionSeries({}), PATIENT).toBe(0);
 });

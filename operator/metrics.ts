@@ -32,7 +32,7 @@ export const operatorMetrics = {
     ['cluster_namespace', 'cluster', 'type', 'status', 'reason'],
   ),
   gantry_operator_object_needs_action: gauge(
-    '1 for each other object that is stalled or has a held edit, up to 20 of a kind in a namespace. Only the leader shows it.',
+    '1 for each other object that needs a person, up to 20 of a kind in a namespace. Only the leader shows it.',
     ['kind', 'object_namespace', 'name', 'reason'],
   ),
   gantry_operator_certificate_expiry_timestamp_seconds: gauge(

@@ -276,7 +276,7 @@ export const conditionTypes = {
   MonitoringApplied: {
     doc: 'Whether the objects that `spec.monitoring` asks for are there.',
     isAsked: true,
-    needsPerson: { KindMissing: 'atOnce', Refused: 'atOnce' },
+    needsPerson: { KindMissing: 'atOnce', Refused: 'atOnce', InvalidAlert: 'atOnce' },
     reasons: {
       Applied: 'They are; the message names them.',
       NothingWanted:

@@ -34,9 +34,9 @@ async function cluster(
 const settle = () => world.settle(reconciler as never, 'orders');
 const withAddOn = () =>
   [podMonitors, prometheusRules].map(({ plural }) => world.addOns.add(plural));
-const condition = () => {
+const condition = (name = 'MonitoringApplied') => {
   const found = world.find<KubeObject & { status: ClusterStatus }>(rocketMQClusters, 'orders');
-  return found?.status.conditions?.find(({ type }) => type === 'MonitoringApplied');
+  return found?.status.conditions?.find(({ type }) => type === name);
 };
 const made = () =>
   [podMonitors, prometheusRules].flatMap((resource) =>
@@ -195,6 +195,7 @@ describe('single alerts', () => {
     expect(condition()).toMatchObject({ status: 'False', reason: 'InvalidAlert' });
     expect(condition()?.message).toContain(`spec.monitoring.alerts.${name}`);
     expect(condition()?.message).toContain(message);
+    expect(condition('NeedsAction')?.message).toContain(message);
     expect(rules()).toEqual(usual);
   });
 

@@ -1,7 +1,6 @@
 # Made by `npm run generate`: see tools/charts.ts.
 GantryClusterNeedsAction: {}
 GantryObjectNeedsAction: {}
-GantryMonitoringIncomplete: {}
 GantryOperatorDown: {}
 GantryOperatorNotLeading: {}
 GantryReconcileFailing:

@@ -4,7 +4,7 @@ groups:
     rules:
       - alert: GantryClusterNeedsAction
         expr: max by (namespace, job, cluster_namespace, cluster)
-          (max_over_time(gantry_operator_cluster_condition{type=~"NeedsAction|Stalled",
+          (max_over_time(gantry_operator_cluster_condition{type="NeedsAction",
           status="True"}[3m]))
         for: 15m
         labels:
@@ -25,23 +25,11 @@ groups:
         annotations:
           summary: "{{ $labels.kind }} {{ $labels.object_namespace }}/{{ $labels.name }}
             needs a person."
-          description: It is stalled, or its edit waits for an approval. Components of a
+          description: It is stalled, its edit waits for an approval, or it has another
+            problem that the operator cannot solve. Components of a
             RocketMQCluster do not cause this alert.
           runbook: docs/reference/alerts.md#gantryobjectneedsaction
           runbook_url: http://127.0.0.1:4173/docs/reference/alerts.html#gantryobjectneedsaction
-      - alert: GantryMonitoringIncomplete
-        expr: max by (namespace, job, cluster_namespace, cluster)
-          (max_over_time(gantry_operator_cluster_condition{type="MonitoringApplied",
-          status="False"}[3m]))
-        for: 15m
-        labels:
-          severity: warning
-        annotations:
-          summary: Cluster {{ $labels.cluster_namespace }}/{{ $labels.cluster }} is not
-            monitored as its spec says.
-          description: Its alerts may be missing, or one of their settings cannot be used.
-          runbook: docs/reference/alerts.md#gantrymonitoringincomplete
-          runbook_url: http://127.0.0.1:4173/docs/reference/alerts.html#gantrymonitoringincomplete
       - alert: GantryOperatorDown
         expr: sum by (namespace, job) (up{component="operator"}) == 0
         for: 5m

@@ -14,6 +14,8 @@ import { objectsNeedingAction } from './object-conditions.ts';
 
 const { rocketMQClusters, topics, brokerSets } = resources;
 
+const SINCE = '1970-01-01T00:00:00Z';
+
 /** Each condition is written as `type status reason`. */
 function object(
   { apiVersion, kind }: Resource,
@@ -28,7 +30,7 @@ function object(
     status: {
       conditions: conditions
         .map((text) => text.split(' '))
-        .map(([type, status, reason]) => ({ type, status, reason })),
+        .map(([type, status, reason]) => ({ type, status, reason, lastTransitionTime: SINCE })),
     },
   };
 }
@@ -111,20 +113,22 @@ test('an operator shows only the objects that its selector matches', () =>
     expect(shown).toEqual(Array(2).fill(expect.stringContaining('cluster="orders"')));
   }));
 
-const namesOf = (objects: readonly KubeObject[]) =>
-  objectsNeedingAction(objects).map(({ labels }) => labels.name);
+const namesOf = (objects: readonly KubeObject[], nowMs = 0) =>
+  objectsNeedingAction(objects, nowMs).map(({ labels }) => labels.name);
 
-test('an object needs a person if it is stalled or held, unless a cluster speaks for it', () => {
+test('an object needs a person if it is stalled or held, or if a problem lasts, unless a cluster speaks for it', () => {
   const { apiVersion, kind } = rocketMQClusters;
   const ownerReferences = [{ apiVersion, kind, name: 'orders', uid: 'u', controller: true }];
   const objects = [
     object(rocketMQClusters, { name: 'cluster' }, 'Stalled True CrashLoop'),
     object(brokerSets, { name: 'component', ownerReferences }, 'Stalled True CrashLoop'),
     object(brokerSets, { name: 'held' }, 'ChangeHeld True WouldLose'),
-    object(brokerSets, { name: 'starting' }, 'Ready False Creating', 'Stalled False None'),
+    object(brokerSets, { name: 'starting' }, 'Ready False Creating'),
+    object(brokerSets, { name: 'unlucky' }, 'BackedUp False Failed'),
     object(brokerSets, { name: 'twice' }, 'Stalled True CrashLoop', 'ChangeHeld True WouldLose'),
   ];
   expect(namesOf(objects)).toEqual(['held', 'twice']);
+  expect(namesOf(objects, 3_600_000)).toEqual(['held', 'twice', 'unlucky']);
 });
 
 test('a namespace with many refused objects has few series, and hides no other namespace', () => {

@@ -231,7 +231,9 @@ export class Reconcilers {
       clusterConditions(own(resources.rocketMQClusters)),
     );
     meter.gantry_operator_object_needs_action.observe(() =>
-      this.#kinds.flatMap(({ reconciler }) => objectsNeedingAction(own(reconciler.resource))),
+      this.#kinds.flatMap(({ reconciler }) =>
+        objectsNeedingAction(own(reconciler.resource), this.#parts.clock.wallMs()),
+      ),
     );
   }
 

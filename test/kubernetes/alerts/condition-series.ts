@@ -15,9 +15,10 @@ export const conditionCases: Readonly<Record<string, Case>> = {
   GantryClusterNeedsAction: {
     series: {
       [condition(operator, 'NeedsAction', 'True', 'ChangeHeld')]: UNTIL_CHANGE,
-      [condition(nextLeader, 'Stalled', 'True', 'InvalidSpec')]: AFTER_CHANGE,
+      [condition(nextLeader, 'NeedsAction', 'True', 'ComponentProblem')]: AFTER_CHANGE,
       [condition({ ...operator, cluster: 'fine' }, 'NeedsAction', 'False', 'None')]: '1x60',
-      [condition({ ...operator, cluster: 'gone' }, 'Stalled', 'True', 'CrashLoop')]: '1x19 stale',
+      [condition({ ...operator, cluster: 'gone' }, 'NeedsAction', 'True', 'ChangeHeld')]:
+        '1x19 stale',
     },
     quietAt: '14m',
     firesAt: '26m',
@@ -31,15 +32,5 @@ export const conditionCases: Readonly<Record<string, Case>> = {
     quietAt: '24m',
     firesAt: '26m',
     labels: { ...job, ...topic },
-  },
-  GantryMonitoringIncomplete: {
-    series: {
-      [condition(operator, 'MonitoringApplied', 'True', 'Applied')]: '1x9 stale',
-      [condition(operator, 'MonitoringApplied', 'False', 'InvalidAlert')]: UNTIL_CHANGE,
-      [condition(nextLeader, 'MonitoringApplied', 'False', 'InvalidAlert')]: AFTER_CHANGE,
-    },
-    quietAt: '24m',
-    firesAt: '26m',
-    labels: { ...job, ...orders },
   },
 };

@@ -180,10 +180,6 @@ const operatorSituations: Readonly<Record<string, () => Promise<Recording>>> = {
     const held = { type: 'NeedsAction', status: 'True', reason: 'ChangeHeld' };
     return new SimulatedOperator({ status: { conditions: [held] } }).pass(20);
   },
-  GantryMonitoringIncomplete: () => {
-    const misspelt = { type: 'MonitoringApplied', status: 'False', reason: 'InvalidAlert' };
-    return new SimulatedOperator({ status: { conditions: [misspelt] } }).pass(20);
-  },
   GantryObjectNeedsAction: () => {
     const stalled = { type: 'Stalled', status: 'True', reason: 'InvalidSpec' };
     return new SimulatedOperator({ status: { conditions: [stalled] } }).pass(20);

@@ -1965,10 +1965,6 @@ spec:
               message: it cannot change
               reason: FieldValueForbidden
               fieldPath: .spec.groupPrefix
-            - rule: quantity(self.spec.storage.size).compareTo(quantity(oldSelf.spec.storage.size)) >= 0 || (has(self.status) && has(self.status.volumeFloor) && quantity(self.spec.storage.size).compareTo(quantity(self.status.volumeFloor)) >= 0)
-              message: a volume can only grow, or go back to `status.volumeFloor`
-              reason: FieldValueForbidden
-              fieldPath: .spec.storage.size
           description: Broker groups that are alike; a group is one broker name, the unit of scaling. The fields are those of gantrymq.io/v1, which describes them.
     - name: v1
       served: true
@@ -2179,7 +2175,7 @@ spec:
                   properties:
                     size:
                       type: string
-                      description: Size of each volume; may only grow.
+                      description: Least size of each volume. Larger ones stay.
                       default: 20Gi
                       pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                       maxLength: 32
@@ -3689,7 +3685,7 @@ spec:
                     - since
                 volumeFloor:
                   type: string
-                  description: "Largest size that every claim has: `storage.size` may go back to it."
+                  description: Size of the smallest claim.
                   pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                   maxLength: 32
                 diskFullIn:
@@ -4271,7 +4267,3 @@ spec:
               message: it cannot change
               reason: FieldValueForbidden
               fieldPath: .spec.groupPrefix
-            - rule: quantity(self.spec.storage.size).compareTo(quantity(oldSelf.spec.storage.size)) >= 0 || (has(self.status) && has(self.status.volumeFloor) && quantity(self.spec.storage.size).compareTo(quantity(self.status.volumeFloor)) >= 0)
-              message: a volume can only grow, or go back to `status.volumeFloor`
-              reason: FieldValueForbidden
-              fieldPath: .spec.storage.size

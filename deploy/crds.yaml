@@ -3921,10 +3921,6 @@ spec:
               message: "a cluster that exists would lose its messages as a standby: name this site, or create a new cluster with `site`"
               reason: FieldValueForbidden
               fieldPath: .spec.site.primary
-            - rule: "quantity((self.spec.?nameServer.?storage.?size.hasValue() ? self.spec.nameServer.storage.size : '1Gi')).compareTo(quantity((oldSelf.spec.?nameServer.?storage.?size.hasValue() ? oldSelf.spec.nameServer.storage.size : '1Gi'))) >= 0 || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'NameServer' && has(entry.volumeFloor) && quantity((self.spec.?nameServer.?storage.?size.hasValue() ? self.spec.nameServer.storage.size : '1Gi')).compareTo(quantity(entry.volumeFloor)) >= 0) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
-              message: a volume can only grow, or go back to its `volumeFloor` in `status.components`
-              reason: FieldValueForbidden
-              fieldPath: .spec.nameServer.storage.size
             - rule: self.spec.?nameServer.?storage.?ephemeral.hasValue() == oldSelf.spec.?nameServer.?storage.?ephemeral.hasValue() || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
               message: a volume cannot become ephemeral, nor the other way round
               reason: FieldValueForbidden
@@ -3933,10 +3929,6 @@ spec:
               message: it cannot change without moving the data
               reason: FieldValueForbidden
               fieldPath: .spec.nameServer.storage.storageClassName
-            - rule: "quantity((self.spec.?controller.?storage.?size.hasValue() ? self.spec.controller.storage.size : '5Gi')).compareTo(quantity((oldSelf.spec.?controller.?storage.?size.hasValue() ? oldSelf.spec.controller.storage.size : '5Gi'))) >= 0 || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller' && has(entry.volumeFloor) && quantity((self.spec.?controller.?storage.?size.hasValue() ? self.spec.controller.storage.size : '5Gi')).compareTo(quantity(entry.volumeFloor)) >= 0) || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1 && !(has(set.election) && set.election == 'DLedger')) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
-              message: a volume can only grow, or go back to its `volumeFloor` in `status.components`
-              reason: FieldValueForbidden
-              fieldPath: .spec.controller.storage.size
             - rule: self.spec.?controller.?storage.?ephemeral.hasValue() == oldSelf.spec.?controller.?storage.?ephemeral.hasValue() || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1 && !(has(set.election) && set.election == 'DLedger')) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
               message: a volume cannot become ephemeral, nor the other way round
               reason: FieldValueForbidden
@@ -3945,10 +3937,6 @@ spec:
               message: "it cannot change without moving the data: name the new class and set `storage.migrate: true`"
               reason: FieldValueForbidden
               fieldPath: .spec.controller.storage.storageClassName
-            - rule: "self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || (quantity((set.?storage.?size.hasValue() ? set.storage.size : '20Gi')).compareTo(quantity((old.?storage.?size.hasValue() ? old.storage.size : '20Gi'))) >= 0)) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'BrokerSet' && (size(entry.name) == size(self.metadata.name) + 1 + size(set.name) && entry.name.endsWith('-' + set.name) && entry.name.substring(0, size(self.metadata.name)) == self.metadata.name) && has(entry.volumeFloor) && quantity((set.?storage.?size.hasValue() ? set.storage.size : '20Gi')).compareTo(quantity(entry.volumeFloor)) >= 0)) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
-              message: in a set, `storage.size` was changed, but a volume can only grow, or go back to its `volumeFloor` in `status.components`
-              reason: FieldValueForbidden
-              fieldPath: .spec.brokerSets
             - rule: self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || (set.?storage.?ephemeral.hasValue() == old.?storage.?ephemeral.hasValue()))) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
               message: in a set, `storage.ephemeral` was changed, but a volume cannot become ephemeral, nor the other way round
               reason: FieldValueForbidden
@@ -7952,7 +7940,7 @@ spec:
                         maxLength: 1024
                       volumeFloor:
                         type: string
-                        description: "Largest size that every claim has: `storage.size` may go back to it."
+                        description: Size of the smallest claim.
                         pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                         maxLength: 32
                     required:
@@ -8261,10 +8249,6 @@ spec:
               message: "a cluster that exists would lose its messages as a standby: name this site, or create a new cluster with `site`"
               reason: FieldValueForbidden
               fieldPath: .spec.site.primary
-            - rule: "quantity((self.spec.?nameServer.?storage.?size.hasValue() ? self.spec.nameServer.storage.size : '1Gi')).compareTo(quantity((oldSelf.spec.?nameServer.?storage.?size.hasValue() ? oldSelf.spec.nameServer.storage.size : '1Gi'))) >= 0 || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'NameServer' && has(entry.volumeFloor) && quantity((self.spec.?nameServer.?storage.?size.hasValue() ? self.spec.nameServer.storage.size : '1Gi')).compareTo(quantity(entry.volumeFloor)) >= 0) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
-              message: a volume can only grow, or go back to its `volumeFloor` in `status.components`
-              reason: FieldValueForbidden
-              fieldPath: .spec.nameServer.storage.size
             - rule: self.spec.?nameServer.?storage.?ephemeral.hasValue() == oldSelf.spec.?nameServer.?storage.?ephemeral.hasValue() || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
               message: a volume cannot become ephemeral, nor the other way round
               reason: FieldValueForbidden
@@ -8273,10 +8257,6 @@ spec:
               message: it cannot change without moving the data
               reason: FieldValueForbidden
               fieldPath: .spec.nameServer.storage.storageClassName
-            - rule: "quantity((self.spec.?controller.?storage.?size.hasValue() ? self.spec.controller.storage.size : '5Gi')).compareTo(quantity((oldSelf.spec.?controller.?storage.?size.hasValue() ? oldSelf.spec.controller.storage.size : '5Gi'))) >= 0 || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller' && has(entry.volumeFloor) && quantity((self.spec.?controller.?storage.?size.hasValue() ? self.spec.controller.storage.size : '5Gi')).compareTo(quantity(entry.volumeFloor)) >= 0) || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1 && !(has(set.election) && set.election == 'DLedger')) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
-              message: a volume can only grow, or go back to its `volumeFloor` in `status.components`
-              reason: FieldValueForbidden
-              fieldPath: .spec.controller.storage.size
             - rule: self.spec.?controller.?storage.?ephemeral.hasValue() == oldSelf.spec.?controller.?storage.?ephemeral.hasValue() || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1 && !(has(set.election) && set.election == 'DLedger')) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
               message: a volume cannot become ephemeral, nor the other way round
               reason: FieldValueForbidden
@@ -8285,10 +8265,6 @@ spec:
               message: "it cannot change without moving the data: name the new class and set `storage.migrate: true`"
               reason: FieldValueForbidden
               fieldPath: .spec.controller.storage.storageClassName
-            - rule: "self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || (quantity((set.?storage.?size.hasValue() ? set.storage.size : '20Gi')).compareTo(quantity((old.?storage.?size.hasValue() ? old.storage.size : '20Gi'))) >= 0)) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'BrokerSet' && (size(entry.name) == size(self.metadata.name) + 1 + size(set.name) && entry.name.endsWith('-' + set.name) && entry.name.substring(0, size(self.metadata.name)) == self.metadata.name) && has(entry.volumeFloor) && quantity((set.?storage.?size.hasValue() ? set.storage.size : '20Gi')).compareTo(quantity(entry.volumeFloor)) >= 0)) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
-              message: in a set, `storage.size` was changed, but a volume can only grow, or go back to its `volumeFloor` in `status.components`
-              reason: FieldValueForbidden
-              fieldPath: .spec.brokerSets
             - rule: self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || (set.?storage.?ephemeral.hasValue() == old.?storage.?ephemeral.hasValue()))) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
               message: in a set, `storage.ephemeral` was changed, but a volume cannot become ephemeral, nor the other way round
               reason: FieldValueForbidden
@@ -9058,11 +9034,6 @@ spec:
                     - spec
               default:
                 observedGeneration: -1
-          x-kubernetes-validations:
-            - rule: quantity(self.spec.storage.size).compareTo(quantity(oldSelf.spec.storage.size)) >= 0 || (has(self.status) && has(self.status.volumeFloor) && quantity(self.spec.storage.size).compareTo(quantity(self.status.volumeFloor)) >= 0)
-              message: a volume can only grow, or go back to `status.volumeFloor`
-              reason: FieldValueForbidden
-              fieldPath: .spec.storage.size
           description: "Name servers: where clients learn which broker has which topic. The fields are those of gantrymq.io/v1, which describes them."
     - name: v1
       served: true
@@ -9156,7 +9127,7 @@ spec:
                   properties:
                     size:
                       type: string
-                      description: Size of each volume; may only grow.
+                      description: Least size of each volume. Larger ones stay.
                       default: 1Gi
                       pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                       maxLength: 32
@@ -9859,7 +9830,7 @@ spec:
                     - since
                 volumeFloor:
                   type: string
-                  description: "Largest size that every claim has: `storage.size` may go back to it."
+                  description: Size of the smallest claim.
                   pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                   maxLength: 32
                 operation:
@@ -9924,11 +9895,6 @@ spec:
                     - spec
               default:
                 observedGeneration: -1
-          x-kubernetes-validations:
-            - rule: quantity(self.spec.storage.size).compareTo(quantity(oldSelf.spec.storage.size)) >= 0 || (has(self.status) && has(self.status.volumeFloor) && quantity(self.spec.storage.size).compareTo(quantity(self.status.volumeFloor)) >= 0)
-              message: a volume can only grow, or go back to `status.volumeFloor`
-              reason: FieldValueForbidden
-              fieldPath: .spec.storage.size
 ---
 # Made by `npm run generate` from manifest/kinds: change that.
 apiVersion: apiextensions.k8s.io/v1
@@ -10706,11 +10672,6 @@ spec:
                     - spec
               default:
                 observedGeneration: -1
-          x-kubernetes-validations:
-            - rule: quantity(self.spec.storage.size).compareTo(quantity(oldSelf.spec.storage.size)) >= 0 || (has(self.status) && has(self.status.volumeFloor) && quantity(self.spec.storage.size).compareTo(quantity(self.status.volumeFloor)) >= 0)
-              message: a volume can only grow, or go back to `status.volumeFloor`
-              reason: FieldValueForbidden
-              fieldPath: .spec.storage.size
           description: The quorum that elects the master of each broker group. The fields are those of gantrymq.io/v1, which describes them.
     - name: v1
       served: true
@@ -10804,7 +10765,7 @@ spec:
                   properties:
                     size:
                       type: string
-                      description: Size of each volume; may only grow.
+                      description: Least size of each volume. Larger ones stay.
                       default: 5Gi
                       pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                       maxLength: 32
@@ -11503,7 +11464,7 @@ spec:
                     - since
                 volumeFloor:
                   type: string
-                  description: "Largest size that every claim has: `storage.size` may go back to it."
+                  description: Size of the smallest claim.
                   pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                   maxLength: 32
                 operation:
@@ -11607,11 +11568,6 @@ spec:
                     - spec
               default:
                 observedGeneration: -1
-          x-kubernetes-validations:
-            - rule: quantity(self.spec.storage.size).compareTo(quantity(oldSelf.spec.storage.size)) >= 0 || (has(self.status) && has(self.status.volumeFloor) && quantity(self.spec.storage.size).compareTo(quantity(self.status.volumeFloor)) >= 0)
-              message: a volume can only grow, or go back to `status.volumeFloor`
-              reason: FieldValueForbidden
-              fieldPath: .spec.storage.size
 ---
 # Made by `npm run generate` from manifest/kinds: change that.
 apiVersion: apiextensions.k8s.io/v1
@@ -13580,10 +13536,6 @@ spec:
               message: it cannot change
               reason: FieldValueForbidden
               fieldPath: .spec.groupPrefix
-            - rule: quantity(self.spec.storage.size).compareTo(quantity(oldSelf.spec.storage.size)) >= 0 || (has(self.status) && has(self.status.volumeFloor) && quantity(self.spec.storage.size).compareTo(quantity(self.status.volumeFloor)) >= 0)
-              message: a volume can only grow, or go back to `status.volumeFloor`
-              reason: FieldValueForbidden
-              fieldPath: .spec.storage.size
           description: Broker groups that are alike; a group is one broker name, the unit of scaling. The fields are those of gantrymq.io/v1, which describes them.
     - name: v1
       served: true
@@ -13794,7 +13746,7 @@ spec:
                   properties:
                     size:
                       type: string
-                      description: Size of each volume; may only grow.
+                      description: Least size of each volume. Larger ones stay.
                       default: 20Gi
                       pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                       maxLength: 32
@@ -15304,7 +15256,7 @@ spec:
                     - since
                 volumeFloor:
                   type: string
-                  description: "Largest size that every claim has: `storage.size` may go back to it."
+                  description: Size of the smallest claim.
                   pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                   maxLength: 32
                 diskFullIn:
@@ -15886,10 +15838,6 @@ spec:
               message: it cannot change
               reason: FieldValueForbidden
               fieldPath: .spec.groupPrefix
-            - rule: quantity(self.spec.storage.size).compareTo(quantity(oldSelf.spec.storage.size)) >= 0 || (has(self.status) && has(self.status.volumeFloor) && quantity(self.spec.storage.size).compareTo(quantity(self.status.volumeFloor)) >= 0)
-              message: a volume can only grow, or go back to `status.volumeFloor`
-              reason: FieldValueForbidden
-              fieldPath: .spec.storage.size
 ---
 # Made by `npm run generate` from manifest/kinds: change that.
 apiVersion: apiextensions.k8s.io/v1

@@ -1,5 +1,4 @@
 /** Rules that several kinds share. */
-import { requireBytes } from '../schema/quantity.ts';
 import type { TransitionRule, UnimplementedField } from '../schema/rule.ts';
 import type { StorageSpec } from './storage.ts';
 
@@ -14,19 +13,6 @@ export function storageTransitions<Spec extends WithStorage>(
   const same = unchanged('storage.storageClassName');
   const advice = canMigrate ? ': name the new class and set `storage.migrate: true`' : '';
   return [
-    {
-      path: 'spec.storage.size',
-      at: 'root',
-      cel: `${atLeast('oldSelf.spec.storage.size')} || (has(self.status) && has(self.status.volumeFloor) && ${atLeast('self.status.volumeFloor')})`,
-      holds: (now, before) => {
-        const floor = now.status?.volumeFloor ?? before.spec.storage.size;
-        const size = requireBytes(now.spec.storage.size);
-        return size >= Math.min(requireBytes(before.spec.storage.size), requireBytes(floor));
-      },
-      message: (now, before) =>
-        `${now.spec.storage.size} is less than the ${before.spec.storage.size} it was; a volume can only grow`,
-      stated: 'a volume can only grow, or go back to `status.volumeFloor`',
-    },
     {
       path: 'spec.storage.ephemeral',
       cel: 'has(self.storage.ephemeral) == has(oldSelf.storage.ephemeral)',
@@ -60,10 +46,6 @@ export function unchangedName(field: string): string {
   const [now, before] = [`self.spec.${field}`, `oldSelf.spec.${field}`];
   const name = 'self.metadata.name';
   return `has(${now}) ? (has(${before}) ? ${now} == ${before} : ${now} == ${name}) : (!has(${before}) || ${before} == ${name})`;
-}
-
-function atLeast(floor: string): string {
-  return `quantity(self.spec.storage.size).compareTo(quantity(${floor})) >= 0`;
 }
 
 /** Marks `fields` as refused by `gantry up`. `does` completes the sentence "only the operator …". */

@@ -6,7 +6,10 @@ import { oneOf, quantity } from '../schema/scalars.ts';
 export const storageBlock = (size: string) =>
   block(
     {
-      size: quantity({ default: size, description: 'Size of each volume; may only grow.' }),
+      size: quantity({
+        default: size,
+        description: 'Least size of each volume. Larger ones stay.',
+      }),
       storageClassName: Type.Optional(
         Type.String({
           maxLength: 253,

@@ -75,13 +75,6 @@ test('controllers count even if the spec has no block for them', () => {
   expect(refused(cluster({}, kept), { controller: fast })).toEqual([path]);
 });
 
-test('a size that the claims have not reached can be taken back', () => {
-  const components = [{ kind: 'BrokerSet', name: 'it-main', volumeFloor: '30Gi' }];
-  const before = cluster(main({ storage: { size: '1Ti' } }), { components });
-  expect(refused(before, main({ storage: { size: '30Gi' } }))).toEqual([]);
-  expect(refused(before, main({ storage: { size: '29Gi' } }))).toEqual(['spec.brokerSets']);
-});
-
 test('a cluster whose change a component has refused can go back', () => {
   const conditions = [{ type: 'Stalled', reason: 'InvalidSpec' }];
   expect(refused(cluster(main(fast), { conditions }), {})).toEqual([]);

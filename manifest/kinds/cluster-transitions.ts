@@ -7,16 +7,11 @@
  * stalls the cluster: that spec may differ from the components, and the user must be able to revert it.
  */
 
-import type { TSchema } from 'typebox';
-import { withDefaults } from '../schema/check.ts';
-import { requireBytes } from '../schema/quantity.ts';
 import type { Named, TransitionRule } from '../schema/rule.ts';
-import { brokerSetSpec, isDledger } from './broker-set.ts';
+import { isDledger } from './broker-set.ts';
 import { celIsDledger } from './broker-set-rules.ts';
 import { needsControllers } from './cluster-children.ts';
 import { siteTransitions } from './cluster-site.ts';
-import { controllerSpec } from './controller.ts';
-import { nameServerSpec } from './name-server.ts';
 import type { ClusterSpec } from './rocketmq-cluster.ts';
 
 type Cluster = Named<ClusterSpec>;
@@ -31,16 +26,12 @@ interface Change {
   readonly now: Block;
   readonly before: Block;
   readonly name: string;
-  /** The size of the component's smallest volume, from the cluster's status. */
-  readonly volumeFloor: string | undefined;
 }
 
 /** Like `Change`, as CEL expressions. */
 interface CelChange {
   readonly now: CelBlock;
   readonly before: CelBlock;
-  /** A CEL test that `entry` of `status.components` is this component. */
-  readonly isEntry: string;
 }
 
 interface CelBlock {
@@ -92,31 +83,14 @@ const dledgerReplicasRule: ComponentRule = {
 
 export const clusterTransitions: readonly TransitionRule<ClusterSpec>[] = [
   ...siteTransitions,
-  ...storageRules(nameServerSpec, false).map((rule) => ofServers(rule, 'nameServer', 'NameServer')),
-  ...storageRules(controllerSpec).map((rule) => ofServers(rule, 'controller', 'Controller')),
-  ...[...storageRules(brokerSetSpec), groupPrefixRule, electionRule, dledgerReplicasRule].map(
-    ofBrokerSets,
-  ),
+  ...storageRules(false).map((rule) => ofServers(rule, 'nameServer')),
+  ...storageRules().map((rule) => ofServers(rule, 'controller')),
+  ...[...storageRules(), groupPrefixRule, electionRule, dledgerReplicasRule].map(ofBrokerSets),
 ];
 
-/** The rules of `storageTransitions`, for the component whose schema is `spec`. */
-function storageRules(spec: TSchema, canMigrate = true): ComponentRule[] {
-  const { size } = (withDefaults(spec, {}) as { storage: { size: string } }).storage;
-  const bytesOf = ({ storage }: Block): number => requireBytes(storage?.size ?? size);
-  const sizeOf = (block: CelBlock): string => block.value('storage.size', `'${size}'`);
-  const atLeast = (block: CelBlock, floor: string): string =>
-    `quantity(${sizeOf(block)}).compareTo(quantity(${floor})) >= 0`;
+/** The rules of `storageTransitions`. */
+function storageRules(canMigrate = true): ComponentRule[] {
   return [
-    {
-      field: 'storage.size',
-      cel: ({ now, before }) => atLeast(now, sizeOf(before)),
-      unless: ({ now, isEntry }) =>
-        someEntry(`${isEntry} && has(entry.volumeFloor) && ${atLeast(now, 'entry.volumeFloor')}`),
-      holds: ({ now, before, volumeFloor }) =>
-        bytesOf(now) >= bytesOf(before) ||
-        (volumeFloor !== undefined && bytesOf(now) >= requireBytes(volumeFloor)),
-      message: 'a volume can only grow, or go back to its `volumeFloor` in `status.components`',
-    },
     {
       field: 'storage.ephemeral',
       cel: ({ now, before }) =>
@@ -151,12 +125,10 @@ function storageClassRule(canMigrate: boolean): ComponentRule {
 function ofServers(
   rule: ComponentRule,
   block: 'nameServer' | 'controller',
-  kind: string,
 ): TransitionRule<ClusterSpec> {
   const change = {
     now: celBlock('self.spec', block),
     before: celBlock('oldSelf.spec', block),
-    isEntry: `entry.kind == '${kind}'`,
   };
   const isNew = block === 'controller' ? `!(${HAD_CONTROLLERS})` : undefined;
   return {
@@ -167,7 +139,7 @@ function ofServers(
       const { name } = now.metadata;
       const blocks = { now: now.spec[block] ?? {}, before: before.spec[block] ?? {} };
       return (
-        rule.holds({ ...blocks, name, volumeFloor: findFloor(before, kind, name) }) ||
+        rule.holds({ ...blocks, name }) ||
         (block === 'controller' && !hasControllers(before)) ||
         isStalled(before)
       );
@@ -181,7 +153,6 @@ function ofBrokerSets(rule: ComponentRule): TransitionRule<ClusterSpec> {
   const change = {
     now: celBlock('set'),
     before: celBlock('old'),
-    isEntry: `entry.kind == 'BrokerSet' && ${isSetName('entry.name')}`,
   };
   const ofSet = `oldSelf.spec.brokerSets.all(old, old.name != set.name || (${rule.cel(change)}))`;
   return {
@@ -192,8 +163,7 @@ function ofBrokerSets(rule: ComponentRule): TransitionRule<ClusterSpec> {
       now.spec.brokerSets.every((set) => {
         const old = before.spec.brokerSets.find((one) => one.name === set.name);
         const name = `${now.metadata.name}-${set.name}`;
-        const volumeFloor = findFloor(before, 'BrokerSet', name);
-        return old === undefined || rule.holds({ now: set, before: old, name, volumeFloor });
+        return old === undefined || rule.holds({ now: set, before: old, name });
       }) || isStalled(before),
     message: `in a set, \`${rule.field}\` was changed, but ${rule.message}`,
   };
@@ -222,10 +192,6 @@ function someEntry(condition: string): string {
 function isSetName(text: string): string {
   const length = 'size(self.metadata.name)';
   return `(size(${text}) == ${length} + 1 + size(set.name) && ${text}.endsWith('-' + set.name) && ${text}.substring(0, ${length}) == self.metadata.name)`;
-}
-
-function findFloor({ status }: Cluster, kind: string, name: string): string | undefined {
-  return status?.components?.find((one) => one.kind === kind && one.name === name)?.volumeFloor;
 }
 
 function hasControllers({ spec, status }: Cluster): boolean {

@@ -24,6 +24,7 @@ describe('a change of what exists', () => {
   test.each([
     [{}, { retentionHours: 1, flush: 'Sync', groups: 3 }],
     [{ storage: { size: '1Gi' } }, { storage: { size: '1.5Gi' } }],
+    [{ storage: { size: '2Gi' } }, { storage: { size: '1Gi' } }],
     [{}, { clusterName: 'hot' }],
     [{}, { controllers }],
     [{ controllers }, { controllers, replicas: 3 }],
@@ -32,7 +33,6 @@ describe('a change of what exists', () => {
   });
 
   test.each([
-    [{ storage: { size: '2Gi' } }, { storage: { size: '2000Mi' } }, 'can only grow'],
     [{}, { storage: { ephemeral: {} } }, 'cannot become ephemeral'],
     [{}, { storage: { storageClassName: 'fast' } }, 'it was left out and cannot change'],
     [{}, { clusterName: 'other' }, 'it was hot and cannot change'],

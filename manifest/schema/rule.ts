@@ -16,15 +16,11 @@ export interface Named<Spec> {
   readonly status?: RuleStatus | undefined;
 }
 
-interface WithFloor {
-  readonly volumeFloor?: string | undefined;
-}
-
 /** The fields of a status that rules read. */
-interface RuleStatus extends WithFloor {
+interface RuleStatus {
   readonly site?: object | undefined;
   readonly conditions?: readonly { readonly type: string; readonly reason: string }[];
-  readonly components?: readonly (WithFloor & { readonly kind: string; readonly name: string })[];
+  readonly components?: readonly { readonly kind: string }[];
 }
 
 /**

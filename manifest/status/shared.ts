@@ -70,7 +70,7 @@ export const replicaFields = {
 export const volumeFloor = () =>
   Type.Optional(
     quantity({
-      description: 'Largest size that every claim has: `storage.size` may go back to it.',
+      description: 'Size of the smallest claim.',
     }),
   );
 

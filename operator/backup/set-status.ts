@@ -6,8 +6,8 @@ import type {
   GroupStatus,
   StatedCondition,
 } from '../../manifest/mod.ts';
-import { checkedOf } from './check/report.ts';
 import { isSilent } from '../workload/unit.ts';
+import { checkedOf } from './check/report.ts';
 import { type Group, holdsMessages } from './groups.ts';
 import { findRefusal } from './restored-groups.ts';
 import { summaryOf, worstOf } from './summary.ts';

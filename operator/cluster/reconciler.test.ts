@@ -138,12 +138,12 @@ describe('a cluster', () => {
     await settle();
     await becomeReady(nameServers, 'orders');
     await becomeReady(brokerSets, 'orders-main');
-    const error = new KubeError('a volume can only grow', { status: 422, reason: 'Invalid' });
+    const error = new KubeError('it cannot change', { status: 422, reason: 'Invalid' });
     world.refusal = { plural: 'nameservers', error };
     const nameServer = { storage: { size: '2Gi' } };
     put({ nameServer, brokerSets: [{ ...main, groups: 2 }], proxy: {} });
     await settle();
-    expect(conditionOf('Stalled')?.message).toContain('a volume can only grow');
+    expect(conditionOf('Stalled')?.message).toContain('it cannot change');
     expect(world.find(brokerSets, 'orders-main')?.spec).toMatchObject({ groups: 2 });
     expect(world.find(resources.proxies, 'orders')).toBeUndefined();
   });

@@ -233,10 +233,10 @@ describe('a cluster that cannot be', () => {
     expect(await status()).toEqual(before);
   });
 
-  test('because its name server is meant to be smaller than its data, is refused', async () => {
+  test('because its name server is meant to lose its volume, is refused', async () => {
     await up(manifest(1, 'storage: { size: 2Gi }')).done();
-    const output = await up(manifest(1, 'storage: { size: 1Gi }')).done(3);
-    expect(output).toContain('1Gi is less than the 2Gi it was; a volume can only grow');
+    const output = await up(manifest(1, 'storage: { ephemeral: {} }')).done(3);
+    expect(output).toContain('a volume cannot become ephemeral');
     expect(readFileSync(join(scratch.path, '.gantry/lone/manifest.yaml'), 'utf8')).toContain('2Gi');
   });
 });

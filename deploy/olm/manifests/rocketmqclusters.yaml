@@ -3920,10 +3920,6 @@ spec:
               message: "a cluster that exists would lose its messages as a standby: name this site, or create a new cluster with `site`"
               reason: FieldValueForbidden
               fieldPath: .spec.site.primary
-            - rule: "quantity((self.spec.?nameServer.?storage.?size.hasValue() ? self.spec.nameServer.storage.size : '1Gi')).compareTo(quantity((oldSelf.spec.?nameServer.?storage.?size.hasValue() ? oldSelf.spec.nameServer.storage.size : '1Gi'))) >= 0 || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'NameServer' && has(entry.volumeFloor) && quantity((self.spec.?nameServer.?storage.?size.hasValue() ? self.spec.nameServer.storage.size : '1Gi')).compareTo(quantity(entry.volumeFloor)) >= 0) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
-              message: a volume can only grow, or go back to its `volumeFloor` in `status.components`
-              reason: FieldValueForbidden
-              fieldPath: .spec.nameServer.storage.size
             - rule: self.spec.?nameServer.?storage.?ephemeral.hasValue() == oldSelf.spec.?nameServer.?storage.?ephemeral.hasValue() || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
               message: a volume cannot become ephemeral, nor the other way round
               reason: FieldValueForbidden
@@ -3932,10 +3928,6 @@ spec:
               message: it cannot change without moving the data
               reason: FieldValueForbidden
               fieldPath: .spec.nameServer.storage.storageClassName
-            - rule: "quantity((self.spec.?controller.?storage.?size.hasValue() ? self.spec.controller.storage.size : '5Gi')).compareTo(quantity((oldSelf.spec.?controller.?storage.?size.hasValue() ? oldSelf.spec.controller.storage.size : '5Gi'))) >= 0 || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller' && has(entry.volumeFloor) && quantity((self.spec.?controller.?storage.?size.hasValue() ? self.spec.controller.storage.size : '5Gi')).compareTo(quantity(entry.volumeFloor)) >= 0) || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1 && !(has(set.election) && set.election == 'DLedger')) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
-              message: a volume can only grow, or go back to its `volumeFloor` in `status.components`
-              reason: FieldValueForbidden
-              fieldPath: .spec.controller.storage.size
             - rule: self.spec.?controller.?storage.?ephemeral.hasValue() == oldSelf.spec.?controller.?storage.?ephemeral.hasValue() || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1 && !(has(set.election) && set.election == 'DLedger')) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
               message: a volume cannot become ephemeral, nor the other way round
               reason: FieldValueForbidden
@@ -3944,10 +3936,6 @@ spec:
               message: "it cannot change without moving the data: name the new class and set `storage.migrate: true`"
               reason: FieldValueForbidden
               fieldPath: .spec.controller.storage.storageClassName
-            - rule: "self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || (quantity((set.?storage.?size.hasValue() ? set.storage.size : '20Gi')).compareTo(quantity((old.?storage.?size.hasValue() ? old.storage.size : '20Gi'))) >= 0)) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'BrokerSet' && (size(entry.name) == size(self.metadata.name) + 1 + size(set.name) && entry.name.endsWith('-' + set.name) && entry.name.substring(0, size(self.metadata.name)) == self.metadata.name) && has(entry.volumeFloor) && quantity((set.?storage.?size.hasValue() ? set.storage.size : '20Gi')).compareTo(quantity(entry.volumeFloor)) >= 0)) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
-              message: in a set, `storage.size` was changed, but a volume can only grow, or go back to its `volumeFloor` in `status.components`
-              reason: FieldValueForbidden
-              fieldPath: .spec.brokerSets
             - rule: self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || (set.?storage.?ephemeral.hasValue() == old.?storage.?ephemeral.hasValue()))) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
               message: in a set, `storage.ephemeral` was changed, but a volume cannot become ephemeral, nor the other way round
               reason: FieldValueForbidden
@@ -7951,7 +7939,7 @@ spec:
                         maxLength: 1024
                       volumeFloor:
                         type: string
-                        description: "Largest size that every claim has: `storage.size` may go back to it."
+                        description: Size of the smallest claim.
                         pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                         maxLength: 32
                     required:
@@ -8260,10 +8248,6 @@ spec:
               message: "a cluster that exists would lose its messages as a standby: name this site, or create a new cluster with `site`"
               reason: FieldValueForbidden
               fieldPath: .spec.site.primary
-            - rule: "quantity((self.spec.?nameServer.?storage.?size.hasValue() ? self.spec.nameServer.storage.size : '1Gi')).compareTo(quantity((oldSelf.spec.?nameServer.?storage.?size.hasValue() ? oldSelf.spec.nameServer.storage.size : '1Gi'))) >= 0 || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'NameServer' && has(entry.volumeFloor) && quantity((self.spec.?nameServer.?storage.?size.hasValue() ? self.spec.nameServer.storage.size : '1Gi')).compareTo(quantity(entry.volumeFloor)) >= 0) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
-              message: a volume can only grow, or go back to its `volumeFloor` in `status.components`
-              reason: FieldValueForbidden
-              fieldPath: .spec.nameServer.storage.size
             - rule: self.spec.?nameServer.?storage.?ephemeral.hasValue() == oldSelf.spec.?nameServer.?storage.?ephemeral.hasValue() || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
               message: a volume cannot become ephemeral, nor the other way round
               reason: FieldValueForbidden
@@ -8272,10 +8256,6 @@ spec:
               message: it cannot change without moving the data
               reason: FieldValueForbidden
               fieldPath: .spec.nameServer.storage.storageClassName
-            - rule: "quantity((self.spec.?controller.?storage.?size.hasValue() ? self.spec.controller.storage.size : '5Gi')).compareTo(quantity((oldSelf.spec.?controller.?storage.?size.hasValue() ? oldSelf.spec.controller.storage.size : '5Gi'))) >= 0 || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller' && has(entry.volumeFloor) && quantity((self.spec.?controller.?storage.?size.hasValue() ? self.spec.controller.storage.size : '5Gi')).compareTo(quantity(entry.volumeFloor)) >= 0) || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1 && !(has(set.election) && set.election == 'DLedger')) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
-              message: a volume can only grow, or go back to its `volumeFloor` in `status.components`
-              reason: FieldValueForbidden
-              fieldPath: .spec.controller.storage.size
             - rule: self.spec.?controller.?storage.?ephemeral.hasValue() == oldSelf.spec.?controller.?storage.?ephemeral.hasValue() || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1 && !(has(set.election) && set.election == 'DLedger')) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
               message: a volume cannot become ephemeral, nor the other way round
               reason: FieldValueForbidden
@@ -8284,10 +8264,6 @@ spec:
               message: "it cannot change without moving the data: name the new class and set `storage.migrate: true`"
               reason: FieldValueForbidden
               fieldPath: .spec.controller.storage.storageClassName
-            - rule: "self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || (quantity((set.?storage.?size.hasValue() ? set.storage.size : '20Gi')).compareTo(quantity((old.?storage.?size.hasValue() ? old.storage.size : '20Gi'))) >= 0)) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'BrokerSet' && (size(entry.name) == size(self.metadata.name) + 1 + size(set.name) && entry.name.endsWith('-' + set.name) && entry.name.substring(0, size(self.metadata.name)) == self.metadata.name) && has(entry.volumeFloor) && quantity((set.?storage.?size.hasValue() ? set.storage.size : '20Gi')).compareTo(quantity(entry.volumeFloor)) >= 0)) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
-              message: in a set, `storage.size` was changed, but a volume can only grow, or go back to its `volumeFloor` in `status.components`
-              reason: FieldValueForbidden
-              fieldPath: .spec.brokerSets
             - rule: self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || (set.?storage.?ephemeral.hasValue() == old.?storage.?ephemeral.hasValue()))) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
               message: in a set, `storage.ephemeral` was changed, but a volume cannot become ephemeral, nor the other way round
               reason: FieldValueForbidden

@@ -118,6 +118,14 @@ function waitsFor({ metadata, status }: KubeObject): Ending | undefined {
   return why && `waits: ${why.reason}`;
 }
 
+/** `left-out-fields.test.ts` tests what is held. Here each edit must reach the operator's work. */
+async function approveIfHeld({ metadata, status }: KubeObject): Promise<void> {
+  const conditions = (status?.conditions ?? []) as Record<string, unknown>[];
+  const held = conditions.find(({ type }) => type === 'ChangeHeld');
+  if (held?.['observedGeneration'] !== metadata.generation) return;
+  await world.runAdvice(String(held?.['message']));
+}
+
 function saidBy(object: KubeObject | undefined): string {
   return JSON.stringify(object?.['status']?.conditions);
 }
@@ -164,6 +172,7 @@ class Subject {
         const before = saidBy(last);
         last = await this.read();
         if (saidBy(last) !== before) sameSinceMs = Date.now();
+        await approveIfHeld(last);
         found = endOf(last);
         if (Date.now() - sameSinceMs > WAITS_MS) found ??= otherwise(last);
         return found !== undefined;

@@ -51,10 +51,6 @@ test.each([
     'spec.brokerSets: Forbidden: in a set, `storage.storageClassName` was changed, but it cannot change without moving the data: name the new class and set `storage.migrate: true`',
   ],
   [
-    withStorage({ size: '1Gi' }),
-    'spec.brokerSets: Forbidden: in a set, `storage.size` was changed, but a volume can only grow',
-  ],
-  [
     withSet({ groupPrefix: 'other' }),
     'spec.brokerSets: Forbidden: in a set, `groupPrefix` was changed, but it cannot change',
   ],
@@ -76,12 +72,11 @@ test.each([
   expect(await tryPatch(spec)).toContain('patched');
 });
 
-test('a size that the volumes cannot reach can be taken back, but no further', async () => {
+test('a size that the volumes cannot reach can be taken back', async () => {
   const expansion = '{"allowVolumeExpansion": false}';
   await world.server.kubectl(['patch', 'storageclass', 'standard', '--patch', expansion]);
   await upgrade(withStorage({ size: '4Gi' }));
   await world.awaitCondition('brokersets', 'it-main', { reason: 'NotExpandable' });
-  await expect(upgrade(withStorage({ size: '1Gi' }))).rejects.toThrow('a volume can only grow');
   await upgrade({}, '--set', 'monitoring.dashboards=true');
   await ready();
   expect((await world.require('brokersets', 'it-main'))['spec'].storage.size).toBe('2Gi');
@@ -105,15 +100,15 @@ test('a cluster that differs from its component is stalled, and can go back', as
 });
 
 test('the most sets that a cluster can have stay within the cost limit of the rules', async () => {
-  const manifest = (size: string): string => {
+  const manifest = (storage: object): string => {
     const brokerSets = Array.from({ length: 32 }, (_, at) => {
-      return { name: `set-${at}`, groupPrefix: `set-${at}`, storage: { size } };
+      return { name: `set-${at}`, groupPrefix: `set-${at}`, storage };
     });
     const metadata = { name: 'many', annotations: { 'gantrymq.io/paused': 'true' } };
     const head = { apiVersion: 'gantrymq.io/v1alpha1', kind: 'RocketMQCluster', metadata };
     return JSON.stringify({ ...head, spec: { auth: { enabled: false }, brokerSets } });
   };
-  await world.server.apply(manifest('1Gi'));
-  await world.server.apply(manifest('2Gi'));
-  await expect(world.server.apply(manifest('1Gi'))).rejects.toThrow('a volume can only grow');
+  await world.server.apply(manifest({ size: '1Gi' }));
+  await world.server.apply(manifest({ size: '2Gi' }));
+  await expect(world.server.apply(manifest({ ephemeral: {} }))).rejects.toThrow('cannot become');
 });

@@ -187,9 +187,11 @@ test('a cluster whose spec cannot be used says why, and is well again when that 
   await world.awaitReady('rocketmqclusters', 'orders');
 });
 
-test('a cluster whose volumes are to shrink is refused at once', async () => {
-  const shrinking = MAIN.replace('{', '{ storage: { size: 500Mi },');
-  await expect(world.server.apply(manifest(`  brokerSets: [${shrinking}]`))).rejects.toThrow(
-    'a volume can only grow',
-  );
+test('a smaller size is accepted, and the volumes stay', async () => {
+  const claims = async () => (await world.list('persistentvolumeclaims')).map(({ spec }) => spec);
+  const before = await claims();
+  const smaller = MAIN.replace('{', '{ storage: { size: 500Mi },');
+  await world.server.apply(manifest(`  brokerSets: [${smaller}]`));
+  await world.awaitReady('rocketmqclusters', 'orders');
+  expect(await claims()).toEqual(before);
 });

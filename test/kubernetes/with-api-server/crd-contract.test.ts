@@ -206,9 +206,6 @@ describe('a change of what exists', () => {
   test('that cannot be made is refused with a sentence', async () => {
     await applied(brokerSet('fixed', { storage: { size: '20Gi', storageClassName: 'a' } }));
     const storage = (storage: object): string => brokerSet('fixed', { storage });
-    expect(await refusal(storage({ size: '10Gi', storageClassName: 'a' }))).toContain(
-      'spec.storage.size: Forbidden: a volume can only grow',
-    );
     expect(await refusal(storage({ size: '20Gi' }))).toContain(
       'spec.storage.storageClassName: Forbidden: it cannot change without moving the data',
     );
@@ -223,12 +220,10 @@ describe('a change of what exists', () => {
     expect(await refusal(topic('fixed', { messageType: 'FIFO' }))).toContain('it cannot change');
   });
 
-  test('an expansion that failed can be taken back to what every volume has', async () => {
+  test('the former size can be applied again', async () => {
     const sized = (size: string): string => brokerSet('floor', { storage: { size } });
     await applied(sized('20Gi'));
     await applied(sized('90Ti'));
-    await setStatus('brokersets/floor', { volumeFloor: '20Gi' });
-    expect(await refusal(sized('19Gi'))).toContain('a volume can only grow');
     expect(await refusal(sized('20Gi'))).toMatch(/^accepted: /);
   });
 

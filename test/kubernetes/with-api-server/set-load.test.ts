@@ -22,12 +22,19 @@ function brokerOf(group: string, perMinute: number): Record<string, string> {
 }
 
 test.each([
-  ['the sum of its groups', { ...brokerOf('orders-main-0', 60), ...brokerOf('orders-main-11', 120) }, [3]],
+  [
+    'the sum of its groups',
+    { ...brokerOf('orders-main-0', 60), ...brokerOf('orders-main-11', 120) },
+    [3],
+  ],
   ['zero without traffic', brokerOf('orders-main-0', 0), [0]],
   ['missing if no broker answers', {}, []],
 ])('the load of a set is %s', async (_, ofSet, values) => {
   using scratch = new Scratch();
-  const [rulesFile, testsFile] = [join(scratch.path, 'rules.yaml'), join(scratch.path, 'tests.yaml')];
+  const [rulesFile, testsFile] = [
+    join(scratch.path, 'rules.yaml'),
+    join(scratch.path, 'tests.yaml'),
+  ];
   const rules = clusterRules({ namespace: 'mq', name: 'orders' })
     .flatMap((group) => group.rules)
     .filter((rule) => 'record' in rule);

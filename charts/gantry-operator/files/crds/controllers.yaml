@@ -774,11 +774,6 @@ spec:
                     - spec
               default:
                 observedGeneration: -1
-          x-kubernetes-validations:
-            - rule: quantity(self.spec.storage.size).compareTo(quantity(oldSelf.spec.storage.size)) >= 0 || (has(self.status) && has(self.status.volumeFloor) && quantity(self.spec.storage.size).compareTo(quantity(self.status.volumeFloor)) >= 0)
-              message: a volume can only grow, or go back to `status.volumeFloor`
-              reason: FieldValueForbidden
-              fieldPath: .spec.storage.size
           description: The quorum that elects the master of each broker group. The fields are those of gantrymq.io/v1, which describes them.
     - name: v1
       served: true
@@ -872,7 +867,7 @@ spec:
                   properties:
                     size:
                       type: string
-                      description: Size of each volume; may only grow.
+                      description: Least size of each volume. Larger ones stay.
                       default: 5Gi
                       pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                       maxLength: 32
@@ -1571,7 +1566,7 @@ spec:
                     - since
                 volumeFloor:
                   type: string
-                  description: "Largest size that every claim has: `storage.size` may go back to it."
+                  description: Size of the smallest claim.
                   pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                   maxLength: 32
                 operation:
@@ -1675,8 +1670,3 @@ spec:
                     - spec
               default:
                 observedGeneration: -1
-          x-kubernetes-validations:
-            - rule: quantity(self.spec.storage.size).compareTo(quantity(oldSelf.spec.storage.size)) >= 0 || (has(self.status) && has(self.status.volumeFloor) && quantity(self.spec.storage.size).compareTo(quantity(self.status.volumeFloor)) >= 0)
-              message: a volume can only grow, or go back to `status.volumeFloor`
-              reason: FieldValueForbidden
-              fieldPath: .spec.storage.size

@@ -12,6 +12,7 @@ import {
   told,
   turnedOff,
   turnedOn,
+  type Values,
 } from './decision.ts';
 
 const OPEN = 'whoever reaches the cluster may send, read and delete';
@@ -54,7 +55,11 @@ export const sharedTls: Decisions = {
 
 export const sharedAuth: Decisions = {
   enabled: turnedOff(OPEN),
-  logOnly: turnedOn(OPEN),
+  // It is the first step from an open cluster to a closed one.
+  logOnly: (change) =>
+    (change.specs.before['auth'] as Values | undefined)?.['enabled'] === true
+      ? turnedOn(OPEN)(change)
+      : undefined,
   adminSecretName: 'harmless',
 };
 

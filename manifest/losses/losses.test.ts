@@ -112,6 +112,17 @@ test.each<[string, object]>([
   expect(lossesOf('RocketMQCluster', full, now)).toEqual([]);
 });
 
+test('no step from an open cluster to a closed one is a loss', () => {
+  const steps = [
+    { tls: { mode: 'Disabled' }, auth: { enabled: false } },
+    { tls: { mode: 'Permissive' }, auth: { enabled: true, logOnly: true } },
+    { tls: { mode: 'Enforcing' }, auth: { enabled: true } },
+  ].map((step) => ({ ...full, ...step }));
+  for (const [at, before] of steps.entries()) {
+    for (const now of steps.slice(at)) expect(lossesOf('RocketMQCluster', before, now)).toEqual([]);
+  }
+});
+
 const shop = { podSelector: { matchLabels: { app: 'shop' } } };
 const team = { namespaceSelector: { matchLabels: { team: 'a' } } };
 

@@ -35,6 +35,7 @@ test('a suspended set has no pods and keeps its claims, and serves again with wh
 test('how long messages are kept is changed while brokers run', async () => {
   const before = await it.pods();
   await it.patch({ retentionHours: 5 });
+  await it.world.approve('brokersets', 'it');
   await it.ready();
   const config = await it.admin((admin) => admin.brokerConfig(it.broker('it-0')));
   expect(config.get('fileReservedTime')).toBe('5');

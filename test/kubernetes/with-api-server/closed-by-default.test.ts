@@ -58,6 +58,7 @@ test('a separate set serves the claims of a secured one only if it says `enabled
 
   await world.server.kubectl(['delete', 'brokerset', 'old', '--cascade=foreground']);
   await create('BrokerSet', 'old', spec);
+  await world.approve('brokersets', 'old');
   const log = () => readFileSync(world.nodes[0]?.log('old-0-0') ?? '', 'utf8');
   await expect.poll(log, SLOWLY).toContain('it has the users of a secured cluster');
   await world.awaitCondition('brokersets', 'old', { type: 'Ready', status: 'False' });

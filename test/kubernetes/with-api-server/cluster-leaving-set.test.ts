@@ -39,6 +39,7 @@ test('the leaving set is secured too, and its messages can still be read', async
   await world.awaitReady('rocketmqclusters', 'it');
   await fillBothSets(world);
   await world.server.apply(manifest(['main']));
+  await world.approve('rocketmqclusters', 'it');
   await world.awaitCondition('brokersets', 'it-old', { type: 'DrainBlocked', reason: 'NotEmpty' });
 
   await world.server.apply(manifest(['main'], SECURED));

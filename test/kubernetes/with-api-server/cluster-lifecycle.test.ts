@@ -98,17 +98,17 @@ describe('a cluster', () => {
   });
 
   test('owns on its components what its user wrote, and nothing else', async () => {
-    await world.patch('brokersets', 'orders-more', { spec: { retentionHours: 5 } });
+    await world.patch('brokersets', 'orders-more', { spec: { retentionHours: 100 } });
     const changed = await world.patch('brokersets', 'orders-more', {
-      spec: { durability: 'Quorum' },
+      spec: { update: { settle: '2s' } },
     });
-    expect(changed['spec'].durability).toBe('Quorum');
+    expect(changed['spec'].update.settle).toBe('2s');
     await until(
-      async () => (await world.require('brokersets', 'orders-more'))['spec'].durability === 'Async',
+      async () => (await world.require('brokersets', 'orders-more'))['spec'].update.settle === '1s',
       () => 'a field of the cluster stays as somebody changed it on the child',
     );
     const { spec } = await world.require('brokersets', 'orders-more');
-    expect(spec).toMatchObject({ retentionHours: 5 });
+    expect(spec).toMatchObject({ retentionHours: 100 });
   });
 
   test('gives a new version to one component after another', async () => {
@@ -140,6 +140,7 @@ describe('a cluster', () => {
 
   test('loses a set that left its spec', async () => {
     await world.server.apply(manifest(`  version: 0.1.1\n  brokerSets: [${MAIN}]`));
+    await world.approve('rocketmqclusters', 'orders');
     await gone('brokersets', 'orders-more');
     const status = async () => (await world.require('rocketmqclusters', 'orders'))['status'];
     await expect.poll(status, { timeout: 30_000 }).toMatchObject({ phase: 'Ready', groups: 1 });

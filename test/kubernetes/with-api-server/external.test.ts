@@ -91,6 +91,7 @@ test('load balancers become node ports, and are removed with the field', async (
   const ports = [{ name: 'it-main-1', port: 30_011 }];
   const external = { type: 'NodePort', host: 'mq.example.com', sourceRanges: null, ports };
   await world.patch('rocketmqclusters', 'it', { spec: { external } });
+  await world.approve('rocketmqclusters', 'it');
   const { nodePort } = (await world.require('services', 'it-main-0-external'))['spec'].ports[0];
   await expect
     .poll(externalRoute, PATIENT)

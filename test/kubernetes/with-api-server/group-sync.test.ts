@@ -90,6 +90,7 @@ test('a deleted one is removed from the brokers only with deletionPolicy Delete'
   await world.server.kubectl(['delete', 'consumergroup', 'strange', '--timeout=30s']);
   expect(await onBrokers('strange')).toEqual([adopted, adopted]);
   await world.patch('consumergroups', 'billing', { spec: { deletionPolicy: 'Delete' } });
+  await world.approve('consumergroups', 'billing');
   await eventually(
     async () => (await world.require('consumergroups', 'billing')).metadata.finalizers,
   ).toEqual(['gantrymq.io/consumer-group']);

@@ -96,6 +96,8 @@ test('drain ends when the group is gone, here as its messages count for nothing'
   ];
   const args = ['patch', 'rmq', 'it', '--type=json', `--patch=${JSON.stringify(patch)}`];
   await world.server.kubectl(args);
+  await world.approve('rocketmqclusters', 'it');
+  await world.awaitReady('rocketmqclusters', 'it');
   const { output, code } = await run('drain', 'it', 'main', '--yes', '--wait', '--timeout', '300');
   expect(output).toContain('The group is removed');
   expect(code).toBe(exitCodes.Done.code);

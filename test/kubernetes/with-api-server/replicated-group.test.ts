@@ -127,6 +127,8 @@ const patch = (spec: object): Promise<unknown> =>
     spec: { brokerSets: [{ ...SPEC, replicas: 3, ...spec }] },
   });
 
+const approve = () => world.approve('rocketmqclusters', 'it');
+
 test('a group of one broker gets controllers and replicas, and keeps its messages', async () => {
   const before = await group();
   await during(() => patch({ replicas: 3 }));
@@ -192,7 +194,7 @@ test('pods are replaced one after another, and the master hands over before', as
 test('brokers join and leave', async () => {
   await during(() => patch({ replicas: 5 }));
   expect(await group()).toMatchObject({ inSync: 5 });
-  await during(() => patch({ replicas: 3 }));
+  await during(() => patch({ replicas: 3 }).then(approve));
   const after = await group();
   expect([after.inSync, after.members.length]).toEqual([3, 3]);
   expect(await world.find('pods', `${SET}-0-3`)).toBeUndefined();
@@ -205,9 +207,10 @@ test('controllers join and leave', async () => {
     return members.filter(({ voter }) => voter).length;
   };
   for (const replicas of [5, 3]) {
-    await during(() =>
-      world.patch('rocketmqclusters', 'it', { spec: { controller: { replicas } } }),
-    );
+    await during(async () => {
+      await world.patch('rocketmqclusters', 'it', { spec: { controller: { replicas } } });
+      if (replicas === 3) await approve();
+    });
     expect(await voters()).toBe(replicas);
   }
 });

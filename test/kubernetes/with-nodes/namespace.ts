@@ -119,6 +119,14 @@ export class Namespace {
     await this.kubectl('patch', kind, name, '--type=merge', '-p', JSON.stringify(patch));
   }
 
+  /** Runs the command that approves an edit, when the status has it. */
+  async approve(kind: string, name: string): Promise<void> {
+    await this.kubectl('wait', `${kind}/${name}`, '--for=condition=ChangeHeld', '--timeout=60s');
+    const { status } = await this.require(kind, name);
+    const [, command = ''] = /`kubectl (annotate [^`]+)`/.exec(JSON.stringify(status)) ?? [];
+    await this.kubectl(...command.split(' '));
+  }
+
   /** Resolves when `isSo` is true for the object and its status is about its newest generation. */
   async until(
     kind: string,

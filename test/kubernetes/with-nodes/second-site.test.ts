@@ -176,6 +176,7 @@ test('a group that the primary adds and removes follows at the standby', async (
   await west.until('rmqbs', 'it-more', ({ status }) => status?.readyGroups === 1);
   await settle(east);
   await east.patch('rmq', 'it', { spec: { brokerSets: setsOf(east) } });
+  await east.approve('rmq', 'it');
   for (const site of [east, west]) {
     await site.until('rmq', 'it', async () => (await site.list('rmqbs')).length === 1);
   }

@@ -1,14 +1,15 @@
 export { findUnsupportedParts, hasRocketmqCrashed } from '../store/mod.ts';
 export { backUp, keyIdsOfStore } from './backup/back-up.ts';
 export { bucketOf } from './backup/backups.ts';
-export { listBackups, neededKeyIds } from './backup/catalog.ts';
-export { checkBackup } from './backup/check.ts';
+export { type Backup, listBackups, neededKeyIds } from './backup/catalog.ts';
+export { choose as chooseBackups } from './backup/choice.ts';
 export { windowsOf } from './backup/coverage.ts';
 export { decryptArchive, encryptArchive } from './backup/encrypted-archive.ts';
 export { HiddenObjects } from './backup/hidden-objects.ts';
 export { removeExpired, removeWithKey } from './backup/pruning.ts';
 export { restore } from './backup/restore.ts';
 export { restoreFromBucket } from './backup/restoring.ts';
+export { checkBackup } from './backup-check/check.ts';
 export { NameServerList } from './cluster/name-server-list.ts';
 export { type BrokerConfig, brokerSchema } from './config.ts';
 export {

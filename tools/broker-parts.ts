@@ -25,6 +25,7 @@ const mayImport = {
     'journal',
     'lifecycle',
   ],
+  'backup-check': ['backup', 'tier', 'journal', 'keys', 'options', 'config.ts'],
   metadata: [],
   'config.ts': ['options'],
   'metrics.ts': [],
@@ -247,7 +248,7 @@ export const brokerParts = {
   layers: [
     ['composition'],
     ['failover', 'monitoring'],
-    ['site'],
+    ['site', 'backup-check'],
     ['tier', 'dead-letters', 'admin', 'lite', 'sending', 'acting'],
     ['backup', 'retries', 'transactions', 'pop', 'dledger', 'retention'],
     ['limits', 'replication', 'light'],

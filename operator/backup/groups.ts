@@ -9,19 +9,16 @@
  */
 import {
   activeGroups,
-  type BackupCheck,
   type BrokerSetSpec,
   type BrokerSetStatus,
   backupProperties,
   type GroupRestore,
-  type GroupStatus,
   isRestoring,
   type Properties,
   restoreProperties,
 } from '../../manifest/mod.ts';
-import type { BrokerFacts, ReplicaSet } from '../admin/mod.ts';
 import { controllerOf, type KubeObject } from '../kube/mod.ts';
-import type { ObservedUnit } from '../workload/unit.ts';
+import type { Group } from './group.ts';
 import {
   comesLater,
   findRefusal,
@@ -29,29 +26,6 @@ import {
   isNewSet,
   type RestoringSet,
 } from './restored-groups.ts';
-
-export interface Group extends Pick<ObservedUnit, 'name' | 'isWanted' | 'set' | 'claims'> {
-  readonly index: number;
-  readonly file: Properties | undefined;
-  readonly was: GroupStatus | undefined;
-  readonly replicas: ReplicaSet | undefined;
-  readonly brokers: readonly (Pick<ObservedUnit, 'name' | 'answers' | 'pod'> & {
-    readonly facts: Pick<BrokerFacts, 'backup' | 'otherBackedUpGroups'> | undefined;
-  })[];
-  /** Absent if the set has no `backup`, and never had `restore`. */
-  readonly bucket?: GroupBucket;
-  /** The last check of its backups; absent without `backup.check`. */
-  readonly backupCheck?: BackupCheck;
-}
-
-export interface GroupBucket {
-  readonly id: string;
-  readonly restore: GroupRestore | undefined;
-  /** From when the age of restored messages is counted. */
-  readonly restoredAt?: string | undefined;
-  /** The options for the group's `broker.conf`. */
-  readonly properties: Properties;
-}
 
 export interface MarkRestored {
   readonly kind: 'MarkRestored';

@@ -17,7 +17,7 @@ import {
   withGroups,
 } from '../../manifest/mod.ts';
 import { approvalCommand, isApproved } from '../workload/approvals.ts';
-import type { Group } from './groups.ts';
+import type { Group } from './group.ts';
 
 const LEFT_OUT_CHARACTERS_MAX = 8192;
 

@@ -4,7 +4,7 @@ import { backupFactsOf } from '../admin/backup-facts.ts';
 import { exampleFacts, exampleGroup, exampleSet } from '../brokerset/fixtures/observed.ts';
 import { stampConditions } from '../kube/mod.ts';
 import { examplePod } from '../workload/fixtures/facts.ts';
-import type { Group } from './groups.ts';
+import type { Group } from './group.ts';
 import { backupConditions, groupBackupStatus, setBackupStatus } from './set-status.ts';
 import { backupsOfComponent, clusterBackupConditions, clusterBackupStatus } from './summary.ts';
 

@@ -8,7 +8,8 @@ import type {
 } from '../../manifest/mod.ts';
 import { isSilent } from '../workload/unit.ts';
 import { checkedOf } from './check/report.ts';
-import { type Group, holdsMessages } from './groups.ts';
+import type { Group } from './group.ts';
+import { holdsMessages } from './groups.ts';
 import { findRefusal } from './restored-groups.ts';
 import { summaryOf, worstOf } from './summary.ts';
 

@@ -21,7 +21,7 @@ import type {
   TopicContents,
   TopicSettings,
 } from '../admin/mod.ts';
-import type { GroupBucket } from '../backup/groups.ts';
+import type { GroupBucket } from '../backup/group.ts';
 import { isNew, isServing, type ObservedUnit } from '../workload/unit.ts';
 
 /** How many name servers there are, how many answered, and how many have routes to the group. */

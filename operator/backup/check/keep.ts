@@ -20,7 +20,7 @@ import {
 } from '../../kube/mod.ts';
 import type { LivePod } from '../../workload/pod-facts.ts';
 import { keepsVolumes } from '../../workload/storage-class.ts';
-import type { Group } from '../groups.ts';
+import type { Group } from '../group.ts';
 import { nextCheck, planChecks, podNameOf } from './plan.ts';
 
 /** Returns the groups with their last checks. */

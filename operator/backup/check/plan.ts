@@ -13,7 +13,8 @@ import {
 } from '../../../manifest/mod.ts';
 import { timeText } from '../../kube/mod.ts';
 import type { LivePod } from '../../workload/pod-facts.ts';
-import { type Group, holdsMessages } from '../groups.ts';
+import type { Group } from '../group.ts';
+import { holdsMessages } from '../groups.ts';
 import { findOutcome, type Outcome } from './outcome.ts';
 
 const EVERY = '24h';

@@ -1,7 +1,7 @@
 /** The condition and the events that tell the results of checks. Pure. */
 import type { BackupCheck, BrokerSetStatus, StatedCondition } from '../../../manifest/mod.ts';
 import type { Report } from '../../workload/events.ts';
-import type { Group } from '../groups.ts';
+import type { Group } from '../group.ts';
 
 const RESULTS = {
   Passed: { status: 'True', event: 'BackupChecked' },

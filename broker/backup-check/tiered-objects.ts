@@ -2,10 +2,10 @@
 import type { Bucket } from '../../bucket/mod.ts';
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
 import type { QueueStore } from '../../store/mod.ts';
+import { DamagedBackup } from '../backup/catalog.ts';
 import { readBack } from '../journal/records.ts';
 import { nameOf } from '../tier/packs.ts';
 import { allPacks, isInUse, objectBytes, unusedSince } from '../tier/tiered-file.ts';
-import { DamagedBackup } from './catalog.ts';
 
 /** The files in use, according to the snapshot with which a restored log ends. */
 export function readTieredFiles(store: QueueStore): TieredFile[] {

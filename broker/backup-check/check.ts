@@ -8,15 +8,21 @@
 import { type Bucket, BucketError } from '../../bucket/mod.ts';
 import { DiskError, type Runtime, uuid } from '../../runtime/mod.ts';
 import { StoreError } from '../../store/mod.ts';
+import { bucketOf, type OpenBucket, originOf } from '../backup/backups.ts';
+import {
+  type Backup,
+  DamagedBackup,
+  listBackups,
+  offsetName,
+  requireManifest,
+} from '../backup/catalog.ts';
+import { encryptedBucket } from '../backup/encrypted-bucket.ts';
+import { LogFiles } from '../backup/log-files.ts';
+import { patientBucket } from '../backup/patient-bucket.ts';
+import { makeStore, openStore } from '../backup/restoring.ts';
 import type { BrokerConfig } from '../config.ts';
 import { KeyFile } from '../keys/key-file.ts';
 import { showTime } from '../options/times.ts';
-import { bucketOf, type OpenBucket, originOf } from './backups.ts';
-import { type Backup, DamagedBackup, listBackups, offsetName, requireManifest } from './catalog.ts';
-import { encryptedBucket } from './encrypted-bucket.ts';
-import { LogFiles } from './log-files.ts';
-import { patientBucket } from './patient-bucket.ts';
-import { makeStore, openStore } from './restoring.ts';
 import { readTieredFiles, requireTieredObjects } from './tiered-objects.ts';
 
 export interface CheckOptions {

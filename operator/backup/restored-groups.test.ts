@@ -4,31 +4,19 @@
  */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { Backup } from '../broker/backup/catalog.ts';
-import { choose } from '../broker/backup/choice.ts';
-import { API_VERSION, type BrokerSetStatus, parseRoleFile } from '../manifest/mod.ts';
-import { brokerSetReconciler } from '../operator/brokerset/reconciler.ts';
-import { type KubeObject, resources } from '../operator/kube/mod.ts';
-import { KubeContext } from './fakes/operator/kube-context.ts';
-import { playSet } from './fakes/operator/played-sets.ts';
-import { BROKER_KEYS } from './fakes/operator/scaled-cluster.ts';
-import { byForm } from './form.ts';
+import { API_VERSION, type BrokerSetStatus, parseRoleFile } from '../../manifest/mod.ts';
+import { KubeContext } from '../../test/fakes/operator/kube-context.ts';
+import { playSet } from '../../test/fakes/operator/played-sets.ts';
+import { BROKER_KEYS } from '../../test/fakes/operator/scaled-cluster.ts';
+import { byForm } from '../../test/form.ts';
+import { type Backup, backupsOf, chooseBackups } from '../../test/s3/listed-backups.ts';
+import { brokerSetReconciler } from '../brokerset/reconciler.ts';
+import { type KubeObject, resources } from '../kube/mod.ts';
 
-const HOUR_MS = 3_600_000;
-const NOW_HOUR = 1000;
 const s3 = { endpoint: 'https://s3.example.com', bucket: 'mq', secretName: 's3' };
 const reconciler = brokerSetReconciler(BROKER_KEYS);
 
 type LiveSet = KubeObject & { readonly status?: BrokerSetStatus };
-
-/** Hourly backups, of which the last is `hoursAgo` old. */
-function backupsOf(group: string, hoursAgo = 0): Backup[] {
-  return [2, 1, 0].map((before) => {
-    const timeMs = (NOW_HOUR - hoursAgo - before) * HOUR_MS;
-    const log = { start: 0, end: timeMs, head: '', addedBytes: 0, sum: '' };
-    return { cluster: 'shop', id: 'one', group, timeMs, followsMs: timeMs - HOUR_MS, ...log };
-  });
-}
 
 class Restoring {
   /** For each group that has started: its name in the backups, or `empty` and its permission. */
@@ -110,7 +98,7 @@ class Restoring {
       setGroups: restoreSetGroups.split(';'),
     };
     try {
-      this.#otherGroups.set(name, choose(this.#backups, wish).otherGroups);
+      this.#otherGroups.set(name, chooseBackups(this.#backups, wish).otherGroups);
     } catch (error) {
       return `Cannot restore group "${group}": ${(error as Error).message}\n`;
     }

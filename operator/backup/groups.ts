@@ -65,8 +65,10 @@ export function withBuckets<G extends Group>(
   const id = (controllerOf(object) ?? metadata).uid.slice(0, ID_LENGTH);
   const first = spec.restore && firstStateOf(spec, status, others);
   const named = [...activeGroups(spec), ...written.retire];
+  const known = [...(status?.groupStatus ?? []).map(({ index }) => index), ...written.retire];
   return groups.map((group) => {
-    const restore = restoreOf(group, spec) ?? (first && (isUnused(group) ? first : 'Skipped'));
+    const restore =
+      restoreOf(group, spec, known) ?? (first && (isUnused(group) ? first : 'Skipped'));
     const restoredAt = restore === undefined ? restoredAtOf(group) : metadata.creationTimestamp;
     const properties = {
       ...backupProperties(spec, id),
@@ -112,15 +114,26 @@ function firstStateOf(
   return comesLater(spec, others) ? 'Empty' : 'Restoring';
 }
 
-function restoreOf(group: Group, spec: BrokerSetSpec): GroupRestore | undefined {
+/** `known` has the indexes of the groups that are in the status, or retired. */
+function restoreOf(
+  group: Group,
+  spec: BrokerSetSpec,
+  known: readonly number[],
+): GroupRestore | undefined {
   const { file, was } = group;
   const before = was?.restore;
   if (before !== undefined && before !== 'Restoring') return before;
   // The status is written after `broker.conf`, so the status may be one step behind.
   const isUnderWay = file === undefined ? before === 'Restoring' : isRestoring(file);
   if (before === undefined) return isUnderWay ? unrecordedOf(group) : undefined;
-  if (findRefusal(group)?.hasNoBackup) return 'Empty';
+  if (beginsEmpty(group, known)) return 'Empty';
   return isUnderWay ? progressOf(group, spec) : 'Restored';
+}
+
+/** A group without a backup keeps the restore open until the groups that have one have begun. */
+function beginsEmpty(group: Group, known: readonly number[]): boolean {
+  const { hasNoBackup = false, indexes = [] } = findRefusal(group) ?? {};
+  return hasNoBackup && indexes.every((index) => known.includes(index));
 }
 
 /** Only `broker.conf` knows of the restore. It must say so until the status does, or nothing would. */

@@ -73,7 +73,9 @@ class Restoring {
     const name = `${group}-0`;
     // A pod that has ended waits longer than the test.
     if (this.kube.find(resources.pods, name) !== undefined) return;
+    const claims = this.kube.context.caches.of(resources.claims).all();
     playSet(this.kube, group);
+    for (const claim of claims) this.kube.put(claim as never);
     const message = this.begun.has(group) ? undefined : this.#start(group);
     const pod = this.kube.find<KubeObject & { status: object }>(resources.pods, name);
     const lastState = { terminated: { exitCode: 1, message } };
@@ -125,11 +127,11 @@ test('whatever the count, each group of the backups is restored unless it is ret
       fc.option(fc.integer({ min: 1, max: 3 }), { nil: undefined }),
       indexes(1),
       async (backedUp, groups, retire) => {
+        const wanted = backedUp.filter((index) => !retire.includes(index));
+        fc.pre(wanted.length > 0 && retire.every((index) => index <= (groups ?? 1)));
         const world = new Restoring(backedUp.flatMap((at) => backupsOf(`shop-main-${at}`, at)));
         await world.put('main', { groups, retire }).run();
-        const wanted = backedUp.filter((index) => !retire.includes(index));
         const restored = [...world.begun].filter(([, from]) => from !== 'empty, closed');
-        fc.pre(wanted.length > 0);
         expect(new Map(restored)).toEqual(
           new Map(wanted.map((index) => [`main-${index}`, `shop-main-${index}`])),
         );

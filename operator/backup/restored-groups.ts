@@ -12,6 +12,7 @@ import {
   type BrokerSetStatus,
   backedUpName,
   isRestoring,
+  type Properties,
   type RestoreStatus,
   type Unusable,
   withGroups,
@@ -111,12 +112,9 @@ export function comesLater(spec: RestoringSet['spec'], others: readonly Restorin
 
 export function restoreRetries(groups: readonly Group[]): RetryRestore[] {
   return groups.flatMap((group) => {
-    const { file, brokers } = group;
-    const [pod, indexes] = [brokers[0]?.pod, findRefusal(group)?.indexes];
-    if (!file || !pod || !indexes || pod.isReady || pod.isDeleting) return [];
-    const named = (file['restoreSetGroups'] ?? '').split(';');
-    const hasAll = indexes.every((index) => named.some((name) => name.endsWith(`-${index}`)));
-    const isAnswered = group.bucket?.restore === 'Empty' ? !isRestoring(file) : hasAll;
+    const [pod, refusal] = [group.brokers[0]?.pod, findRefusal(group)];
+    if (!group.file || !pod || !refusal || pod.isReady || pod.isDeleting) return [];
+    const isAnswered = answers(group.file, refusal);
     return isAnswered ? [{ kind: 'RetryRestore', pod: pod.name, uid: pod.uid }] : [];
   });
 }
@@ -164,6 +162,12 @@ function parseIndexes(list: string): number[] {
     .split(',')
     .map(Number)
     .filter((index) => index < 128);
+}
+
+function answers(file: Properties, { hasNoBackup, indexes }: Refusal): boolean {
+  if (hasNoBackup) return !isRestoring(file);
+  const named = (file['restoreSetGroups'] ?? '').split(';');
+  return indexes?.every((index) => named.some((name) => name.endsWith(`-${index}`))) === true;
 }
 
 function knowsOthers({ facts }: Group['brokers'][number]): boolean {

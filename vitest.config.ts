@@ -95,6 +95,7 @@ const leftOut = byForm({
     'test/grpc-clients/{canary/release,gateways,slow-consumer}.test.ts',
     // `make test-kubernetes` runs these, except `add-ons`.
     'test/kubernetes/campaigns/{fifty-clusters,generated-specs,large-cluster,ledger}.test.ts',
+    'test/kubernetes/{campaigns/reinstall,with-api-server/ways-out}.test.ts',
     'test/kubernetes/campaigns/left-out-fields.test.ts',
     'test/kubernetes/with-api-server/{add-ons,api-server,kubelet,prometheus,set-load}.test.ts',
     'test/kubernetes/campaigns/{interrupted-upgrades,unreachable-brokers}.test.ts',

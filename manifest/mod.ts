@@ -223,7 +223,11 @@ export {
   type StatedCondition,
 } from './vocabulary/conditions.ts';
 export { type EventReason, eventReasons, REPORTING_CONTROLLER } from './vocabulary/events.ts';
-export { fieldManagers, GUARD_FIELD_MANAGER } from './vocabulary/field-managers.ts';
+export {
+  fieldManagers,
+  GUARD_FIELD_MANAGER,
+  SCALE_FIELD_MANAGER,
+} from './vocabulary/field-managers.ts';
 export { type FinalizerName, finalizers } from './vocabulary/finalizers.ts';
 export { type Gate, gates } from './vocabulary/gates.ts';
 export { labels, MANAGED_BY } from './vocabulary/labels.ts';

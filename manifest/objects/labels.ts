@@ -40,9 +40,13 @@ export function labelsOf(owner: Owner): Labels {
     [labels.managedBy.name]: MANAGED_BY,
     [labels.partOf.name]: 'gantry',
     [labels.version.name]: version,
-    [CLUSTER_LABEL]: metadata.labels[CLUSTER_LABEL] ?? metadata.name,
+    [CLUSTER_LABEL]: clusterOf(owner),
     ...(component === 'broker' ? { [labels.brokerSet.name]: metadata.name } : {}),
   };
+}
+
+export function clusterOf({ metadata }: Owner): string {
+  return metadata.labels[CLUSTER_LABEL] ?? metadata.name;
 }
 
 const KINDS: Readonly<Record<Component, string>> = {

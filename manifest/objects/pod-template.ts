@@ -20,7 +20,14 @@ import type {
   Probe,
   Volume,
 } from './kubernetes.ts';
-import { type Component, dataOwner, labelsOf, type Owner, selectorOf } from './labels.ts';
+import {
+  type Component,
+  clusterOf,
+  dataOwner,
+  labelsOf,
+  type Owner,
+  selectorOf,
+} from './labels.ts';
 import { mergePatch } from './merge-patch.ts';
 import { type Spreading, withAntiAffinity } from './spread.ts';
 
@@ -226,7 +233,11 @@ export function claimTemplates({ owner, spec: { storage } }: Role): ClaimTemplat
     {
       metadata: {
         name: DATA_VOLUME,
-        labels: { ...selectorOf(owner), [labels.managedBy.name]: MANAGED_BY },
+        labels: {
+          ...selectorOf(owner),
+          [labels.managedBy.name]: MANAGED_BY,
+          [labels.cluster.name]: clusterOf(owner),
+        },
         annotations: { [annotations.owner.name]: dataOwner(owner) },
       },
       spec: {

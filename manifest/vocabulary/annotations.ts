@@ -141,7 +141,7 @@ export const annotations = {
   drainedAt: {
     name: 'gantrymq.io/drained-at',
     by: 'operator',
-    doc: 'On a claim that was kept: when its group was removed.',
+    doc: 'On a claim that was kept: when its group was removed. Without it, the operator starts the group again, or reports the claim.',
   },
 } as const satisfies Readonly<Record<string, AnnotationRow>>;
 

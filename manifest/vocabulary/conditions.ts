@@ -96,6 +96,8 @@ export const conditionTypes = {
       QuotaExceeded: 'A quota of the namespace forbids an object.',
       Forbidden: 'The operator lacks a right; the message names it.',
       IdentityMismatch: 'A volume holds the data of another group or cluster.',
+      UnusedClaims:
+        'Claims may hold unread messages, and no broker can use them; the message has both ways out.',
       ForeignObject: 'An object of the wanted name belongs to somebody else.',
       Evicted: 'A pod is evicted again and again.',
       VolumeLost: 'No node can reach the volume of a pod; the message says what to do.',

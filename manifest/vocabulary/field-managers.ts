@@ -26,4 +26,7 @@ export const fieldManagers = {
 /** Owns `status.accepted` and the condition `ChangeHeld` of every kind. */
 export const GUARD_FIELD_MANAGER = 'gantry-guard';
 
+/** Owns `groups` of a BrokerSet from when its cluster leaves the field out until somebody scales. */
+export const SCALE_FIELD_MANAGER = 'gantry-scale';
+
 export type FieldManager = (typeof fieldManagers)[keyof typeof fieldManagers]['name'];

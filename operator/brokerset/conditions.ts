@@ -38,7 +38,7 @@ import { inSyncOf, isMasterUnknown, lacksReplicas, whyLacking } from './replicat
 import { retentionConditions } from './retention.ts';
 import { findLeftBehind } from './scaling/following.ts';
 import { awaitsBrokers } from './scaling/new-groups.ts';
-import { isReturning } from './scaling/witnesses.ts';
+import { isReturning, isStartingToLeave } from './scaling/witnesses.ts';
 import { tieringConditions } from './tiering/status.ts';
 
 export interface StatusFacts extends Findings {
@@ -52,7 +52,7 @@ export function conditionsOf(facts: StatusFacts): StatedCondition[] {
   return workloadConditions(workload, {
     ready: (isStalled) => readyCondition(observed, plan, isStalled),
     reconciling: () => reconcilingCondition(workload, facts),
-    stuck: plan.stall ?? evictedStall(evictionsOf(plan.losses, observed)),
+    stuck: plan.stall ?? evictedStall(evictionsOf(plan.losses, observed)) ?? observed.unusedClaims,
     isRisky: isRisky(observed),
     more: [
       replicationCondition(facts),
@@ -242,6 +242,8 @@ function readyCondition(observed: Observed, plan: Plan, isStalled: boolean): Sta
     const isUnknown = down.every((group) => isOnlySilent(group, plan, brokerSet.spec));
     return notReadyCondition(down, { isStalled, why, isUnknown });
   }
+  const hidden = findHiddenMessages(observed, isStalled);
+  if (hidden !== undefined) return hidden;
   const unrouted = wanted.filter(isMissingRoutes);
   if (unrouted.length > 0) {
     const names = unrouted.map(({ name }) => name).join(', ');
@@ -259,6 +261,19 @@ function readyCondition(observed: Observed, plan: Plan, isStalled: boolean): Sta
 function isOnlySilent(group: ObservedGroup, plan: Plan, spec: BrokerSet['spec']): boolean {
   const isClosed = plan.scaling.access.get(group.name) === 'Closed';
   return isMasterUnknown(group, spec) && !isClosed && !lacksReplicas(group);
+}
+
+function findHiddenMessages(
+  { groups, unusedClaims }: Observed,
+  isStalled: boolean,
+): StatedCondition | undefined {
+  const starting = groups.filter(isStartingToLeave);
+  const why = [
+    ...starting.map(({ name }) => `${name} was never drained, and starts again on its claims`),
+    ...starting.filter((group) => !isServing(group)).map(whyNotServing),
+    ...(unusedClaims === undefined ? [] : [unusedClaims.message]),
+  ];
+  return why.length === 0 ? undefined : notReadyCondition(starting, { isStalled, why });
 }
 
 export function isReadyGroup(group: ObservedGroup, plan: Plan): boolean {

@@ -13,6 +13,8 @@ import {
 } from '../../manifest/mod.ts';
 import { holdsMessages, withBuckets } from '../backup/groups.ts';
 import { listLeftOut, nextRestore } from '../backup/restored-groups.ts';
+import { findBrokersToAdopt, findNotAdopted, undrainedOfSet } from '../claims/adoption.ts';
+import type { UndrainedGroup } from '../claims/undrained.ts';
 import { type Context, controllerOf, type KubeObject, resources } from '../kube/mod.ts';
 import type { ClaimFacts } from '../workload/claim-facts.ts';
 import {
@@ -63,8 +65,12 @@ export async function observe(
   context: Context,
 ): Promise<Observed> {
   const queried = { object, brokerSet, context };
-  const indexes = indexesOf(queried);
-  const objects = await Promise.all(indexes.map((index) => observeObjects(index, queried)));
+  const isDeleting = object.metadata.deletionTimestamp !== undefined;
+  // A set that is being deleted starts no group. Its cluster reports the claims that it leaves.
+  const undrained = isDeleting ? [] : undrainedOfSet(brokerSet, context.caches);
+  const objects = await Promise.all(
+    indexesOf(queried, undrained).map((index) => observeObjects(index, undrained, queried)),
+  );
   const found = objects.filter((group) => group.isWanted || hasObjects(group));
   const silent = await withTroubles(
     found.flatMap(({ brokers }) => brokers),
@@ -98,7 +104,7 @@ export async function observe(
   const otherGroups = site?.isFollowing ? [] : await queryOtherGroups(groups, queried);
   return {
     brokerSet,
-    isDeleting: object.metadata.deletionTimestamp !== undefined,
+    isDeleting,
     uid: (controllerOf(object) ?? object.metadata).uid,
     groups: await queryLeftoverUsers({ groups, otherGroups }, queried),
     otherGroups,
@@ -113,6 +119,7 @@ export async function observe(
     inherited: inheritedGroups(queried),
     leader,
     areControllersRolling: areControllersRolling(brokerSet, context.caches),
+    unusedClaims: findNotAdopted(undrained, found, brokerSet),
     isExpandable: await findGrowable(groups, brokerSet.spec.storage, context),
     conditions: object.status?.conditions ?? [],
   };
@@ -129,13 +136,17 @@ function observeBuckets(groups: readonly ObservedGroup[], queried: QueriedSet) {
   return { withOptions, restore, leftOut: listLeftOut(restore, others) };
 }
 
-/** Indexes of the groups that are wanted, are in the status, or have any object besides a claim. */
-function indexesOf({ object, brokerSet, context: { caches } }: QueriedSet): number[] {
+/** Indexes of the groups that are wanted, are in the status, have objects, or were never drained. */
+function indexesOf(
+  { object, brokerSet, context: { caches } }: QueriedSet,
+  undrained: readonly UndrainedGroup[],
+): number[] {
   const prefix = `${groupPrefix(brokerSet)}-`;
   const owned = [resources.statefulSets, resources.configMaps, resources.services]
     .flatMap((resource) => caches.of(resource).ownedBy(object.metadata))
     .map(({ metadata }) => metadata.name);
-  const named = [...owned, ...(object.status?.groupStatus ?? []).map(({ name }) => name)]
+  const listed = (object.status?.groupStatus ?? []).map(({ name }) => name);
+  const named = [...owned, ...listed, ...undrained.map(({ owner }) => owner.group)]
     .filter((name) => name.startsWith(prefix))
     .map((name) => name.slice(prefix.length))
     .filter((rest) => /^\d+$/.test(rest))
@@ -158,20 +169,38 @@ function withClaims(group: Parameters<typeof brokersOf>[0], isNew: boolean, quer
   );
 }
 
-async function observeObjects(index: number, queried: QueriedSet) {
+/** The last status of a group. One that has none yet gets its number of brokers from its claims. */
+function findLastStatus(index: number, undrained: readonly UndrainedGroup[], queried: QueriedSet) {
+  const { object, brokerSet, context } = queried;
+  const name = brokerGroupName(brokerSet, index);
+  const was = object.status?.groupStatus?.find((group) => group.index === index);
+  const isWanted = activeGroups(brokerSet.spec).includes(index);
+  const kept = undrained.find(({ owner }) => owner.group === name);
+  const owner = brokerDataOwner(brokerSet, name, context.version);
+  const brokers = kept && findBrokersToAdopt(kept, brokerSet, owner);
+  if (isWanted || brokers === undefined || !holdsMessages({ isWanted, was })) {
+    return { isWanted, was, mustRun: isWanted };
+  }
+  return { isWanted, was: { index, name, members: [], brokers, ...was }, mustRun: true };
+}
+
+async function observeObjects(
+  index: number,
+  undrained: readonly UndrainedGroup[],
+  queried: QueriedSet,
+) {
   const { object, brokerSet, context } = queried;
   const { caches } = context;
   const name = brokerGroupName(brokerSet, index);
   const key = { namespace: brokerSet.metadata.namespace, name };
-  const isWanted = activeGroups(brokerSet.spec).includes(index);
+  const { isWanted, mustRun, was } = findLastStatus(index, undrained, queried);
   const file = caches.of<LiveConfigMap>(resources.configMaps).find(key);
   const cached = caches.of<LiveStatefulSet>(resources.statefulSets).find(key);
   // Before creating a group, ask the API server, because the cache may not have the objects yet.
-  const isNew = isWanted && cached === undefined;
+  const isNew = mustRun && cached === undefined;
   const live = isNew
     ? await context.client.find<LiveStatefulSet>(resources.statefulSets, key)
     : cached;
-  const was = object.status?.groupStatus?.find((group) => group.index === index);
   const isForeign = foreignObject(object, live) ?? foreignObject(object, file);
   const set = live !== undefined && isForeign === undefined ? setFacts(live) : undefined;
   const own = await withClaims({ name, isWanted, set, was }, isNew, queried);
@@ -183,6 +212,7 @@ async function observeObjects(index: number, queried: QueriedSet) {
     index,
     name,
     isWanted,
+    isAdopted: isNew && !isWanted,
     setName: name,
     set: foreign === undefined ? set : undefined,
     claims,

@@ -22,6 +22,7 @@ import type {
   TopicSettings,
 } from '../admin/mod.ts';
 import type { GroupBucket } from '../backup/group.ts';
+import type { Stall } from '../kube/mod.ts';
 import { isNew, isServing, type ObservedUnit } from '../workload/unit.ts';
 
 /** How many name servers there are, how many answered, and how many have routes to the group. */
@@ -52,6 +53,8 @@ export interface ObservedBroker extends ObservedUnit {
  */
 export interface ObservedGroup extends ObservedUnit {
   readonly index: number;
+  /** Whether the spec lacks the group, and only its undrained claims exist so far. */
+  readonly isAdopted?: boolean;
   /** Sorted by ordinal. */
   readonly brokers: readonly ObservedBroker[];
   /** What the controllers know of the group; undefined if they do not answer or do not know it. */
@@ -145,6 +148,8 @@ export interface Observed {
   readonly restore?: BrokerSetStatus['restore'];
   /** The groups in the backups that no set restores. */
   readonly leftOut?: readonly string[];
+  /** Reports the undrained claims that the set cannot adopt. */
+  readonly unusedClaims?: Stall | undefined;
   /** Whether the storage class lets volumes grow. */
   readonly isExpandable: boolean | undefined;
   readonly conditions: readonly Condition[];
@@ -209,14 +214,17 @@ export function specOf<Spec extends ReplicaSpec>(group: GroupState, spec: Spec):
   return { ...spec, replicas: ofHistory || (brokerCount(group) ?? spec.replicas) };
 }
 
+/** Claims count only if they are adopted, because a removed group leaves its claims behind. */
 export function hasObjects({
   set,
   brokers,
   file,
-}: Pick<ObservedGroup, 'set' | 'file'> & {
+  isAdopted = false,
+}: Pick<ObservedGroup, 'set' | 'file' | 'isAdopted'> & {
   readonly brokers: readonly Pick<ObservedBroker, 'pod'>[];
 }): boolean {
-  return set !== undefined || file !== undefined || brokers.some(({ pod }) => pod !== undefined);
+  const hasPod = brokers.some(({ pod }) => pod !== undefined);
+  return isAdopted || set !== undefined || file !== undefined || hasPod;
 }
 
 /**

@@ -21,6 +21,7 @@ import { inSyncOf } from './replication.ts';
 import type { DrainNote } from './scaling/drain-steps.ts';
 import { nextFollowed } from './scaling/following.ts';
 import { holdersOfLostMessages } from './scaling/lost-messages.ts';
+import { isStartingToLeave } from './scaling/witnesses.ts';
 import { siteRoleOf } from './site.ts';
 import { setTieringStatus, tieringOf } from './tiering/status.ts';
 import { noMasterSince } from './unclean-election.ts';
@@ -188,7 +189,7 @@ function roleOf({ brokerId, membership }: ObservedBroker): NonNullable<MemberSta
 function groupPhase(group: ObservedGroup, observed: Observed, plan: Plan): Phase {
   const { name, foreign, was, isWanted } = group;
   if (foreign !== undefined) return 'Failed';
-  if (!isWanted) return 'Draining';
+  if (!isWanted) return isStartingToLeave(group) ? 'Creating' : 'Draining';
   if (observed.brokerSet.spec.suspend) return 'Suspended';
   if (plan.scaling.access.get(name) === 'Closed') return 'Creating';
   if (isReadyGroup(group, plan) && !lacksCopies(group, observed)) return 'Ready';

@@ -17,6 +17,7 @@ import {
 import { setFinalizer } from '../workload/deletion.ts';
 import { findApiProblem } from '../workload/refusals.ts';
 import type { LiveChild } from './components.ts';
+import { keepScale } from './kept-scale.ts';
 import { type ClusterAction, childName, type Stalled, shownChild } from './plan.ts';
 
 const finalizer = { resource: resources.rocketMQClusters, name: finalizers.teardown.name };
@@ -108,6 +109,7 @@ async function apply(
   { child, isNew, upgradeTo }: ClusterAction & { readonly kind: 'Apply' },
   context: Context,
 ): Promise<boolean> {
+  if (child.kind === 'BrokerSet') await keepScale(cluster, desired(child), context);
   const hasChanged = await applyChild(context, cluster, desired(child));
   if (!hasChanged) return false;
   const name = childName(child);

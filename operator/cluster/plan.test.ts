@@ -95,6 +95,16 @@ describe('components are created', () => {
     expect(actions({ children: [servers(), main()] })).toHaveLength(3);
   });
 
+  test('also while an earlier set drains, but not while it rolls', () => {
+    const after = (changes: Partial<LiveChild>) =>
+      actions({ children: [servers(), main({ isSettled: false, ...changes })] }).at(-1);
+    const next = 'Apply BrokerSet/orders-more 1.0.0';
+    expect(after({ isDeleting: true, isReady: false })).toBe(next);
+    expect(after({ work: { reason: 'Draining', message: '' } })).toBe(next);
+    expect(after({ work: { reason: 'Draining', message: '' }, isReady: false })).not.toBe(next);
+    expect(after({ work: { reason: 'RollingUpdate', message: '' } })).not.toBe(next);
+  });
+
   test('not at all where a name is taken, or while the cluster is paused', () => {
     expect(planCluster(observed({ foreign: ['NameServer/orders'] }))).toMatchObject({
       actions: [],

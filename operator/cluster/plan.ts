@@ -180,17 +180,30 @@ function planChildren(
   const waiting: string[] = [];
   /** The first component that is not settled. All later components wait for it. */
   let heldBy: string | undefined;
+  let mayCreate = true;
   for (const child of wanted) {
     const name = childName(child);
     const now = live.find((one) => shownChild(one) === name);
-    // A stalled component does not wait for earlier ones, because the new version may repair it.
-    const isFree = heldBy === undefined || (now?.stalled !== undefined && waiting.length === 0);
-    const step = planChild(child, now, isFree);
+    const step = planChild(child, now, now ? mayUpgrade(now, heldBy, waiting) : mayCreate);
     if (step.apply !== undefined) applies.push(step.apply);
     if (step.isWaiting) waiting.push(name);
     if (!step.isSettled) heldBy ??= `${name}: ${now?.message ?? 'it is being made'}`;
+    mayCreate &&= letsCreate(now, step);
   }
   return { applies, waiting, heldBy };
+}
+
+/** A stalled component does not wait for earlier ones, because the new version may repair it. */
+function mayUpgrade(now: LiveChild, heldBy: string | undefined, waiting: readonly string[]) {
+  return heldBy === undefined || (now.stalled !== undefined && waiting.length === 0);
+}
+
+/** New components do not wait for a drain: it may take days, and may need the next set or the proxies. */
+function letsCreate(now: LiveChild | undefined, { apply, isSettled, isWaiting }: Step): boolean {
+  if (now === undefined) return false;
+  if (isSettled || isLeavingSet(now)) return true;
+  const hasRelease = !isWaiting && apply?.upgradeTo === undefined;
+  return hasRelease && now.isReady && now.work?.reason === 'Draining';
 }
 
 interface Step {

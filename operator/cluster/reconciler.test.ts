@@ -1,4 +1,4 @@
-import { beforeEach, describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, test, vi } from 'vitest';
 import type { ClusterStatus } from '../../manifest/mod.ts';
 import { KubeContext } from '../../test/fakes/operator/kube-context.ts';
 import { KubeError, type KubeObject, resources } from '../kube/mod.ts';
@@ -59,6 +59,21 @@ test('a number that kubectl scale has changed is set back with an event; a new s
   expect(undone()).toEqual([
     'ScaleUndone: BrokerSet/orders-main was scaled to 5, and has 2 groups again: spec.brokerSets[0].groups says so. Change that field, or leave it out to use kubectl scale',
   ]);
+});
+
+test.each([
+  [3, [{ groups: 3 }]],
+  [0, []],
+])('when `groups: %i` is left out, another field manager first gets %j', async (groups, given) => {
+  put({ brokerSets: [{ ...main, groups }] });
+  await settle();
+  await becomeReady(nameServers, 'orders');
+  const apply = vi.spyOn(world.context.client, 'apply');
+  put({ brokerSets: [main] });
+  await settle();
+  const ofSet = apply.mock.calls.filter(([resource]) => resource === brokerSets);
+  const byOthers = ofSet.slice(0, -1).filter(([, , options]) => options?.manager !== undefined);
+  expect(byOthers.map(([, part]) => (part as { spec?: object }).spec)).toEqual(given);
 });
 
 describe('a cluster', () => {

@@ -12,6 +12,8 @@ import {
   readObject,
   withSafeDefaults,
 } from '../../manifest/mod.ts';
+import { FOLLOW_CLAIMS, labelClaims } from '../claims/cluster-label.ts';
+import { findSetsLeftOut } from '../claims/unused.ts';
 import { type KeptDashboard, keepDashboard } from '../dashboard/dashboard.ts';
 import { managedFollows } from '../dashboard/managed.ts';
 import {
@@ -85,7 +87,7 @@ export function clusterReconciler(
       resources.deployments,
       resources.serviceAccounts,
     ],
-    follows: [...managedFollows, followTenants((cluster) => [cluster])],
+    follows: [...managedFollows, FOLLOW_CLAIMS, followTenants((cluster) => [cluster])],
     reconcile: (object, context) =>
       reconcile(object, { served, turns, images, operatorNamespace, runbookUrl }, context),
   };
@@ -118,7 +120,8 @@ async function reconcile(object: LiveCluster, parts: Parts, context: Context): P
     wait,
     held: object.held?.message,
     unguarded: 'manifest' in read ? brokenAdmissions(publishingGuards, read.manifest.spec) : [],
-    unusable: problemOf(read, results, [security, exposure]),
+    unusable:
+      problemOf(read, results, [security, exposure]) ?? unusedClaims(object, observed, context),
     monitoring,
     dashboard,
     security,
@@ -158,6 +161,16 @@ function problemOf(
   return { reason: read.reason, message: read.message };
 }
 
+function unusedClaims(
+  object: LiveCluster,
+  { manifest, isDeleting }: Observed,
+  { caches }: Context,
+) {
+  if (manifest === undefined || isDeleting) return undefined;
+  const wanted = manifest.spec.brokerSets.map(({ name }) => `${manifest.metadata.name}-${name}`);
+  return findSetsLeftOut(object, wanted, caches);
+}
+
 function nextReconcile(
   status: ClusterStatus,
   wait: Wait | undefined,
@@ -188,7 +201,7 @@ async function keepAccess(
   };
 }
 
-/** Reconciles monitoring and the dashboard, if changes are allowed. No component waits for them. */
+/** Reconciles labels, monitoring and the dashboard, if changes are allowed. No component waits for them. */
 async function keepExtras(
   object: LiveCluster,
   { manifest, isPaused, isDeleting, version }: Observed,
@@ -196,6 +209,7 @@ async function keepExtras(
   context: Context,
 ): Promise<{ readonly monitoring?: MonitoringCondition; readonly dashboard?: KeptDashboard }> {
   if (manifest === undefined || isPaused || isDeleting) return {};
+  await labelClaims(object, context);
   return {
     monitoring: await applyMonitoring(object, manifest, { served, runbookUrl }, context),
     dashboard: await keepDashboard({ object, served, context: { ...context, version } }, manifest, {
@@ -306,6 +320,12 @@ function reportUpgrade(
   events.record(object, { type: 'Normal', reason: 'Upgraded', action: 'Upgrade', message });
 }
 
+/** Only a broker set keeps its number when the field is left out: see `kept-scale.ts`. */
+const SCALE_ADVICE = {
+  groups: 'Change that field, or leave it out to use kubectl scale',
+  replicas: 'Change that field',
+};
+
 /** Reports that the operator undoes a manual change to a component's size. */
 function reportUndoneScaling(
   object: LiveCluster,
@@ -323,7 +343,7 @@ function reportUndoneScaling(
     const wanted = (child.manifest['spec'] as LiveComponent['spec'])[field];
     const found = children.find((one) => shownChild(one) === name)?.scale ?? wanted;
     if (!changed.includes(name) || wanted === undefined || found === wanted) continue;
-    const message = `${name} was scaled to ${found}, and has ${wanted} ${field} again: ${child.placeOf(field)} says so. Change that field, or leave it out to use kubectl scale`;
+    const message = `${name} was scaled to ${found}, and has ${wanted} ${field} again: ${child.placeOf(field)} says so. ${SCALE_ADVICE[field]}`;
     events.record(object, { type: 'Warning', reason: 'ScaleUndone', action: 'Reconcile', message });
   }
 }

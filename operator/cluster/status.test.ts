@@ -106,6 +106,13 @@ describe('a cluster', () => {
     expect(conditionOf(statusOf({}, facts), 'NeedsAction')?.status).toBe(needs);
   });
 
+  test('whose only set was deleted is ready as long as that set takes messages', () => {
+    const beside = (readyGroups: number) =>
+      statusOf({ children: [servers(), main({ isDeleting: true, isReady: false, readyGroups })] });
+    expect(beside(1)).toMatchObject({ phase: 'Draining', readyGroups: 1 });
+    expect([1, 0].map((it) => conditionOf(beside(it), 'Ready')?.status)).toEqual(['True', 'False']);
+  });
+
   test('shows the size that the claims of a component have, ready or not', () => {
     const children = [
       servers({ volumeFloor: '1Gi' }),

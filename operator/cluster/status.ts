@@ -38,7 +38,7 @@ export interface StatusFacts {
   readonly plan: ClusterPlan;
   /** Why the cluster is not upgraded to the operator's version yet. */
   readonly wait: Wait | undefined;
-  /** Why the spec is invalid. */
+  /** Why the spec is invalid, or does not fit what exists. */
   readonly unusable: ClusterPlan['stalled'];
   /** The listeners that a stored cluster publishes without protection. */
   readonly unguarded?: readonly { readonly path: string; readonly message: string }[];
@@ -67,7 +67,7 @@ export function clusterStatus(facts: StatusFacts): ClusterStatus {
   const absent = absentChildren(observed);
   const missing = absent.map(childName);
   const upgrade = upgradeOf(observed, facts.plan, before);
-  const sets = children.filter(({ kind, isDeleting }) => kind === 'BrokerSet' && !isDeleting);
+  const sets = children.filter((child) => child.kind === 'BrokerSet' && isInService(child));
   const conditions = conditionsOf(facts, { missing, upgrade });
   const version = commonVersion(children) ?? reachedVersion(observed, upgrade) ?? before.version;
   // Omit empty lists. The API server drops them, so the status would look changed every time.
@@ -88,6 +88,11 @@ export function clusterStatus(facts: StatusFacts): ClusterStatus {
     ...clusterBackupStatus(sets),
     ...(facts.site && { site: facts.site }),
   };
+}
+
+/** The last broker set takes messages even after its deletion. */
+function isInService({ isDeleting, readyGroups }: LiveChild): boolean {
+  return !isDeleting || readyGroups > 0;
 }
 
 function securityOf({ security, before: { tls, auth } }: StatusFacts): Security['status'] {
@@ -163,7 +168,7 @@ function phaseOf(facts: StatusFacts, { missing, upgrade }: PhaseFacts): Phase {
 
 /** Clients need every broker group, one name server and one proxy, but no controller. */
 function servesClients(children: readonly LiveChild[]): boolean {
-  const needed = children.filter(({ kind, isDeleting }) => kind !== 'Controller' && !isDeleting);
+  const needed = children.filter((child) => child.kind !== 'Controller' && isInService(child));
   const serves = ({ kind, isReady, groups, readyGroups, readyReplicas = 0 }: LiveChild): boolean =>
     isReady || (kind === 'BrokerSet' ? readyGroups >= Math.max(1, groups) : readyReplicas > 0);
   return needed.some(({ kind }) => kind === 'BrokerSet') && needed.every(serves);
@@ -290,7 +295,12 @@ function readyOf(facts: StatusFacts, { missing, upgrade }: PhaseFacts): StatedCo
     message: string,
   ) => ({ type: 'Ready', status: 'False', reason, message }) as const;
   if (observed.isDeleting) return ready('Deleting', 'its components are being removed');
-  const unready = observed.children.filter(({ isReady, isDeleting }) => !isReady && !isDeleting);
+  // A deleted component counts if the spec still asks for it.
+  const unready = observed.children.filter((child) =>
+    child.isDeleting
+      ? !isInService(child) && facts.plan.waiting.includes(shownChild(child))
+      : !child.isReady,
+  );
   const own = facts.unusable ?? facts.plan.stalled;
   if (own !== undefined) return ready('Stalled', own.message);
   if (unready.length > 0) return componentsNotReady(unready);

@@ -50,7 +50,7 @@ export {
   resources,
   type Verb,
 } from './objects/resources.ts';
-export { applyChild, sweep } from './reconciling/apply.ts';
+export { applyChild, isApplied, sweep } from './reconciling/apply.ts';
 export { findDrift } from './reconciling/drift.ts';
 export type { Context, Follow, Outcome, Reconciler } from './reconciling/reconciler.ts';
 export { Reconcilers, type ReconcilersOptions } from './reconciling/reconcilers.ts';

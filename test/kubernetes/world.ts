@@ -47,6 +47,7 @@ export type Plural = keyof typeof paths;
 
 interface Condition {
   readonly type: string;
+  readonly status: string;
   readonly message: string;
   readonly observedGeneration?: number;
 }
@@ -185,6 +186,13 @@ export class World implements AsyncDisposable {
     const [, command] = /`kubectl ([^`]+)`/.exec(message) ?? [];
     if (command === undefined) throw new Error(`There is no command in: ${message}`);
     await this.server.kubectl(command.split(' '));
+  }
+
+  awaitGone(plural: Plural, name: string, namespace = 'default'): Promise<void> {
+    return until(
+      async () => (await this.find(plural, name, namespace)) === undefined,
+      async () => `${name} is still there: ${show(await this.find(plural, name, namespace))}`,
+    );
   }
 
   /** `host:port` of a name server's pod. */

@@ -281,6 +281,7 @@ spec:
           app.kubernetes.io/instance: shop
           app.kubernetes.io/name: gantry
           app.kubernetes.io/managed-by: gantry-operator
+          gantrymq.io/cluster: shop
         annotations:
           gantrymq.io/owner: NameServer/default/shop
       spec:
@@ -555,6 +556,7 @@ spec:
           app.kubernetes.io/instance: shop
           app.kubernetes.io/name: gantry
           app.kubernetes.io/managed-by: gantry-operator
+          gantrymq.io/cluster: shop
         annotations:
           gantrymq.io/owner: Controller/default/shop
       spec:
@@ -903,6 +905,7 @@ spec:
           app.kubernetes.io/name: gantry
           gantrymq.io/broker-group: shop-main-0
           app.kubernetes.io/managed-by: gantry-operator
+          gantrymq.io/cluster: shop
         annotations:
           gantrymq.io/owner: BrokerSet/default/shop-main/shop-main-0/shop
       spec:
@@ -1235,6 +1238,7 @@ spec:
           app.kubernetes.io/name: gantry
           gantrymq.io/broker-group: shop-main-1
           app.kubernetes.io/managed-by: gantry-operator
+          gantrymq.io/cluster: shop
         annotations:
           gantrymq.io/owner: BrokerSet/default/shop-main/shop-main-1/shop
       spec:

@@ -553,6 +553,7 @@ spec:
           app.kubernetes.io/name: gantry
           gantrymq.io/broker-group: orders-hot-0
           app.kubernetes.io/managed-by: gantry-operator
+          gantrymq.io/cluster: hot
         annotations:
           gantrymq.io/owner: BrokerSet/messaging/hot/orders-hot-0/orders
       spec:
@@ -829,6 +830,7 @@ spec:
           app.kubernetes.io/name: gantry
           gantrymq.io/broker-group: orders-hot-1
           app.kubernetes.io/managed-by: gantry-operator
+          gantrymq.io/cluster: hot
         annotations:
           gantrymq.io/owner: BrokerSet/messaging/hot/orders-hot-1/orders
       spec:

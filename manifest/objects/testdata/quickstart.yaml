@@ -281,6 +281,7 @@ spec:
           app.kubernetes.io/instance: quickstart
           app.kubernetes.io/name: gantry
           app.kubernetes.io/managed-by: gantry-operator
+          gantrymq.io/cluster: quickstart
         annotations:
           gantrymq.io/owner: NameServer/default/quickstart
       spec:
@@ -593,6 +594,7 @@ spec:
           app.kubernetes.io/name: gantry
           gantrymq.io/broker-group: quickstart-broker-0
           app.kubernetes.io/managed-by: gantry-operator
+          gantrymq.io/cluster: quickstart
         annotations:
           gantrymq.io/owner: BrokerSet/default/quickstart-broker/quickstart-broker-0/quickstart
       spec:

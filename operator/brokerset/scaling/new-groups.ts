@@ -38,7 +38,15 @@ function accessOfNew(group: ObservedGroup, facts: ScalingFacts): WriteAccess {
   // A new group stays closed while a removed group is returning. A group that only restarts on its
   // current claims must not wait: the returning group must be compared with it.
   if ((isUnfilled || group.claims.length === 0) && facts.groups.some(isReturning)) return 'Closed';
-  return facts.groups.some((other) => other !== group && isOpen(other)) ? 'Closed' : 'Open';
+  const hasTopics = (other: ObservedGroup): boolean =>
+    isOpen(other) || (group.claims.length === 0 && startsOnOwnClaims(other));
+  return facts.groups.some((other) => other !== group && hasTopics(other)) ? 'Closed' : 'Open';
+}
+
+/** Whether the group is being created on the claims that it had before a new installation. */
+function startsOnOwnClaims({ claims, file, foreign, isWanted }: ObservedGroup): boolean {
+  const isUsed = claims.some(({ owner, isDeleting }) => owner !== undefined && !isDeleting);
+  return isWanted && isUsed && file === undefined && foreign === undefined;
 }
 
 /**

@@ -98,6 +98,32 @@ test('a person decides about unread messages, also when a whole set returns', ()
     expect(await new PopClient(it.callerOf('other-0')).texts({ topic: 'wanted' })).toEqual(['x']);
   }));
 
+test('groups that a new installation lacks run until their messages are read', () =>
+  ScaledCluster.run(form === 'long' ? dying(reconciler) : reconciler, [], async (it) => {
+    await it.putTopic('orders');
+    await new PopClient(it.callerOf('it-0')).pop();
+    await it.scale(2);
+    await it.send('it-1', 'orders', 'x');
+    const { claims, ...others } = resources;
+    for (const kind of Object.values(others)) {
+      const all = it.kube.context.caches.of(kind).all();
+      for (const { metadata } of all) it.kube.delete(kind, metadata.name);
+    }
+    it.down.add('it-1');
+    await it.scale(1);
+    expect(it.said('Ready')).toContain('it-1 was never drained');
+    it.down.clear();
+    await it.reconcile();
+    expect(it.said('Ready')).toBe('1 of 1 groups take messages');
+    expect(it.said('DrainBlocked')).toContain('1 message of "orders"');
+    const client = new PopClient(it.callerOf('it-1'));
+    await client.ackAll(await client.pop());
+    for (let round = 0; round < 2; round++) await it.reconcile();
+    expect(it.running).toEqual(['it-0']);
+    expect(it.statusOf().groupStatus).toHaveLength(1);
+    expect(it.kube.find(claims, 'data-it-1-0')).toBeDefined();
+  }));
+
 const KNOWN = [`innerClientAuthenticationCredentials=${JSON.stringify(SERVERS)}`];
 const CLOSED = [...KNOWN, 'authenticationEnabled=true'];
 

@@ -4,8 +4,9 @@
  * Pure.
  */
 import { writeAccessOf } from '../../../manifest/mod.ts';
-import { isNew } from '../../workload/unit.ts';
-import { hasObjects, type ObservedGroup, type OtherGroup } from '../observed.ts';
+import { holdsMessages } from '../../backup/groups.ts';
+import { isNew, isServing } from '../../workload/unit.ts';
+import { hasObjects, isMissingRoutes, type ObservedGroup, type OtherGroup } from '../observed.ts';
 import type { ScalingFacts } from './leaving-groups.ts';
 
 export type Witness = Pick<OtherGroup, 'inventory' | 'name'>;
@@ -32,6 +33,13 @@ export function isReturning({ claims, file, isWanted, set }: ObservedGroup): boo
 
 export function isUnopened({ file }: ObservedGroup): boolean {
   return file !== undefined && writeAccessOf(file) === 'Closed';
+}
+
+/** Whether the group was adopted for its drain, and consumers could not read from it yet. */
+export function isStartingToLeave(group: ObservedGroup): boolean {
+  if (group.isWanted || !holdsMessages(group) || !isNew(group)) return false;
+  if (hasNeverRun(group) || isUnopened(group)) return false;
+  return !isServing(group) || isMissingRoutes(group);
 }
 
 function isInUse(group: ObservedGroup): boolean {

@@ -45,6 +45,11 @@ export async function applyChild(
   return noted(context, child, await context.client.apply(resource, child));
 }
 
+/** Whether `applyChild` would leave `live` as it is. */
+export function isApplied(owner: KubeObject, live: KubeObject, desired: Desired): boolean {
+  return isAsDesired(live, childOf(owner, desired));
+}
+
 /**
  * Creates a child that is not in the cache. If the name is taken, returns undefined for our own object
  * and throws for a foreign one. A plain apply would merge into a foreign object, which is never cached.

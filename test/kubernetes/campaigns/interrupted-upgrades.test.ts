@@ -134,6 +134,8 @@ const cases = [
 test.each(sample(cases, 2))(
   'each pod is replaced once, the end is true, and a rollback works, if $what',
   async ({ what, run }) => {
+    // The same process would merge the events with those of the last case, and write them late.
+    await operator.restart();
     await using ledger = await startLedger(world);
     using history = await History.start(world.api);
     await world.patch(...CLUSTER, { spec: { version: null } });

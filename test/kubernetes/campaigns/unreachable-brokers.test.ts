@@ -86,9 +86,11 @@ const cases = [
   ...sample(generated, 3).map((steps) => ({ steps, durationMs: isLong ? 11_000 : 4000 })),
 ];
 
-test.each(cases)(
-  'nothing untrue is said, and nothing is lost: $steps',
+test.each(cases.map((one) => ({ ...one, shown: one.steps.join(', then ') })))(
+  'nothing untrue is said, and nothing is lost: $shown',
   async ({ steps, durationMs }) => {
+    // The same process would merge the events with those of the last case, and write them late.
+    await operator.restart();
     const before = await identities();
     await using ledger = await startLedger(world);
     using history = await History.start(world.api);

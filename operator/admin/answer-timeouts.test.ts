@@ -1,25 +1,11 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { formatAnswer } from '../../config/mod.ts';
-import { brokerRequests } from '../../protocol/mod.ts';
-import { dispatcher, RemotingServer } from '../../remoting/mod.ts';
-import { type Runtime, sleep } from '../../runtime/mod.ts';
+import { sleep } from '../../runtime/mod.ts';
 import { simulated } from '../../simulation/mod.ts';
+import { BROKER, slowBroker } from '../../test/fakes/operator/slow-broker.ts';
 import { runsOf } from '../../test/form.ts';
 import { AnswerTimeouts } from './answer-timeouts.ts';
 import { liveAccess } from './live-access.ts';
-
-const BROKER = '127.0.0.1:10911';
-
-function slowBroker(runtime: Runtime, delayMs: () => number): Promise<RemotingServer> {
-  const body = Buffer.from(formatAnswer([['brokerName', 'slow']]));
-  const serving = dispatcher(runtime, brokerRequests, {
-    GET_BROKER_CONFIG: () => sleep(runtime.clock, delayMs()).then(() => ({ body })),
-    UPDATE_BROKER_CONFIG: () => sleep(runtime.clock, delayMs()).then(() => ({})),
-  });
-  const address = { host: '127.0.0.1', port: 10_911 };
-  return RemotingServer.listen(runtime, { address }, { dispatcher: serving });
-}
 
 test('a slow process is heard at every poll and takes changes, also after it was silent', () =>
   fc.assert(

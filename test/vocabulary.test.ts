@@ -34,8 +34,8 @@ const says = (word: string) => {
   return ({ text }: Text): boolean => literal.test(text);
 };
 
-/** Reasons that are passed on as `StalledReason`, without their type. */
-const APART = ['Stalled'];
+/** Conditions whose reasons are passed on without their type, such as a `StalledReason`. */
+const APART = ['Stalled', 'DrainBlocked'];
 
 function unusedWords(texts: readonly Text[]): string[] {
   const { conditionTypes, eventReasons, gates, ...named } = vocabulary;

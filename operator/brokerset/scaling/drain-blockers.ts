@@ -13,9 +13,8 @@ import {
 import { isServing } from '../../workload/unit.ts';
 import type { CopyMetadata } from '../actions.ts';
 import type { ObservedGroup } from '../observed.ts';
-import { unchangedSinceMs } from './drain-steps.ts';
 import { whyLast } from './last-group.ts';
-import type { ScalingFacts } from './leaving-groups.ts';
+import { type ScalingFacts, unchangedSinceMs } from './leaving-groups.ts';
 import { findLost } from './lost-messages.ts';
 import { isOpen } from './new-groups.ts';
 import {

@@ -3,7 +3,7 @@ import { parseDurationMs, type WriteAccess } from '../../../manifest/mod.ts';
 import type { CopyMetadata, CopyReaders, MarkDrained, RemoveGroup, StopGroup } from '../actions.ts';
 import type { ObservedGroup } from '../observed.ts';
 import type { DrainBlock } from './drain-blockers.ts';
-import type { ScalingFacts } from './leaving-groups.ts';
+import { type ScalingFacts, unchangedSinceMs } from './leaving-groups.ts';
 
 type DrainStep =
   | 'Waiting'
@@ -54,16 +54,6 @@ export function noteOf(
     unchangedMs: unchangedSinceMs(group, blockers, facts),
   };
   return { step, sinceMs, startedMs, blockers, ...unchanged };
-}
-
-export function unchangedSinceMs(
-  { was }: ObservedGroup,
-  blockers: readonly string[],
-  { nowMs }: ScalingFacts,
-): number {
-  const { blockers: before = [], unchangedSince } = was?.drain ?? {};
-  const isSame = unchangedSince !== undefined && before.join() === blockers.join();
-  return isSame ? Date.parse(unchangedSince) : nowMs;
 }
 
 /**

@@ -30,3 +30,14 @@ export function findLeavingGroup(groups: readonly ObservedGroup[]): ObservedGrou
 export function isLeaving(group: ObservedGroup): boolean {
   return !group.isWanted && hasObjects(group) && group.foreign === undefined;
 }
+
+/** Since when the same blockers keep the group. */
+export function unchangedSinceMs(
+  { was }: ObservedGroup,
+  blockers: readonly string[],
+  { nowMs }: ScalingFacts,
+): number {
+  const { blockers: before = [], unchangedSince } = was?.drain ?? {};
+  const isSame = unchangedSince !== undefined && before.join() === blockers.join();
+  return isSame ? Date.parse(unchangedSince) : nowMs;
+}

@@ -86,13 +86,22 @@ test.each([
   }
 });
 
-test('once a damaged object is deleted, the next backup is whole again', async () => {
-  const { world, host } = await backedUp();
-  world.bucket.objects.delete(world.bucket.keys('/log/')[1] ?? '');
-  expect(await check(world)).toMatch(DAMAGED);
-  await world.backUp(host);
-  expect(await check(world)).toMatch(/^Passed/);
-});
+test.each([
+  ['first', 0, []],
+  ['last', -1, []],
+  ['last encrypted', -1, [ENCRYPTING]],
+])(
+  'once the damaged %s object is deleted, the next backup is whole, and a restore needs no time',
+  async (_place, at, settings) => {
+    const { world, host } = await backedUp(settings);
+    world.bucket.objects.delete(world.bucket.keys('/log/').at(at) ?? '');
+    expect(await check(world, settings)).toMatch(DAMAGED);
+    await world.backUp(host);
+    expect(await check(world, settings)).toMatch(/^Passed/);
+    const copy = await world.startAlone([...world.restoring(), ...settings]);
+    expect(await world.bodiesOf(copy)).toHaveLength(7);
+  },
+);
 
 test('a record that changed on the disk before its backup is damage too', async () => {
   const { world, host } = await backedUp(['enabledAppendPropCRC=true']);

@@ -71,8 +71,8 @@ export async function download(parts: DownloadParts, chosen: Chosen): Promise<nu
 export async function isSameLog(bucket: Bucket, { base, top }: Span): Promise<boolean> {
   const stored = await listParts(bucket, top);
   const last = stored.find((part) => linkOf(part) === base.head);
-  if (last === undefined) return false;
   const chain = chainOf(stored, { base: top, top });
+  if (last === undefined) return hasLastRecord(bucket, chain, { base, top });
   const around = chain.filter(({ start, end }) => start < last.end && last.start < end);
   const hash = beginSum(last.previous);
   for await (const [{ start }, bytes] of readAll(bucket, top, around)) {
@@ -81,6 +81,22 @@ export async function isSameLog(bucket: Bucket, { base, top }: Span): Promise<bo
   if (last.keyId === undefined) return hash.digest('hex') === last.sum;
   const expected = beginSum(last.previous).update(await requirePart(bucket, top, last));
   return hash.digest().equals(expected.digest());
+}
+
+/**
+ * For a backup whose last part is gone, as after a person has deleted a damaged object. Its name still has
+ * the end and the store time of its last record, and no other log has such a record.
+ */
+async function hasLastRecord(
+  bucket: Bucket,
+  chain: readonly Part[],
+  { base, top }: Span,
+): Promise<boolean> {
+  const part = chain.find(({ start, end }) => start < base.end && base.end <= end);
+  if (part === undefined) return false;
+  const bytes = (await requirePart(bucket, top, part)).subarray(0, base.end - part.start);
+  const isOlder = cutAt(bytes, base.timeMs).recordBytes === bytes.length;
+  return isOlder && cutAt(bytes, base.timeMs - 1).isCut;
 }
 
 const WHOLE = { recordBytes: 0, isCut: false };

@@ -13377,6 +13377,9 @@ spec:
                           message:
                             type: string
                             maxLength: 1024
+                          request:
+                            type: string
+                            maxLength: 40
                         required:
                           - at
                           - result
@@ -15648,6 +15651,10 @@ spec:
                             type: string
                             description: Why it did not pass.
                             maxLength: 1024
+                          request:
+                            type: string
+                            description: The `backup.requestedAt` whose backup existed when it began.
+                            maxLength: 40
                         required:
                           - at
                           - result

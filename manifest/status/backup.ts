@@ -22,6 +22,7 @@ const backupCheck = block(
       description: 'Damaged stays until a check passes.',
     }),
     message: text('Why it did not pass.', 1024),
+    request: text('The `backup.requestedAt` whose backup existed when it began.', 40),
   },
   { description: 'The last check of the backups.' },
 );

@@ -1806,6 +1806,9 @@ spec:
                           message:
                             type: string
                             maxLength: 1024
+                          request:
+                            type: string
+                            maxLength: 40
                         required:
                           - at
                           - result
@@ -4077,6 +4080,10 @@ spec:
                             type: string
                             description: Why it did not pass.
                             maxLength: 1024
+                          request:
+                            type: string
+                            description: The `backup.requestedAt` whose backup existed when it began.
+                            maxLength: 40
                         required:
                           - at
                           - result

@@ -116,6 +116,23 @@ test('a damaged backup is in the status, an event and the metric until a check p
   expect([said(), checkedGroups()]).toEqual([expect.stringMatching(/^True Passed/), []]);
 });
 
+test.each(['before', 'after'])(
+  'a requested backup is checked, also if an older check ends %s it is taken',
+  async (when) => {
+    await edit({ check: {} });
+    await backUp();
+    const [older] = scratchPods();
+    await pass(MINUTE_MS);
+    await edit({ check: {}, requestedAt: new Date(kube.nowMs).toISOString() });
+    await pass(MINUTE_MS);
+    if (when === 'before') await end(9, DAMAGE);
+    await backUp();
+    expect(scratchPods()[0]?.metadata.uid).not.toBe(older?.metadata.uid);
+    await end(0);
+    expect([said(), checkedGroups()]).toEqual([expect.stringMatching(/^True Passed/), []]);
+  },
+);
+
 describe('a check that cannot run calls no backup damaged, and is soon tried again:', () => {
   const unschedulable = { type: 'PodScheduled', status: 'False', message: 'no node has room' };
   test.each([

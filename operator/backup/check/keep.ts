@@ -31,13 +31,13 @@ export async function keepChecks<G extends Group>(
   context: Context,
 ): Promise<G[]> {
   const { metadata, spec } = brokerSet;
-  const nowMs = context.clock.wallMs();
+  const facts = { backup: spec.backup, nowMs: context.clock.wallMs() };
   // The set also owns the pods of brokers, while their StatefulSet is made again.
   const pods = context.caches
     .of<LivePod>(resources.pods)
     .ownedBy(object.metadata)
     .filter((pod) => pod.metadata.labels?.[labels.component.name] === BACKUP_CHECK);
-  const plan = planChecks({ backup: spec.backup, groups, pods, nowMs });
+  const plan = planChecks({ ...facts, groups, pods });
   const checks = new Map(plan.checks);
   if (metadata.annotations[annotations.paused.name] !== 'true') {
     for (const pod of plan.superfluous) {
@@ -46,7 +46,7 @@ export async function keepChecks<G extends Group>(
     const isStopped = spec.suspend || object.metadata.deletionTimestamp !== undefined;
     const due = isStopped ? undefined : plan.due;
     const message = due && (await start(due, object, brokerSet, context));
-    if (due && message) checks.set(due.name, nextCheck(due, { result: 'NotRun', message }, nowMs));
+    if (due && message) checks.set(due.name, nextCheck(due, { result: 'NotRun', message }, facts));
   }
   return groups.map((group) => {
     const backupCheck = checks.get(group.name);
@@ -62,7 +62,8 @@ async function start(
   context: Context,
 ): Promise<string | undefined> {
   const claim = claimOf(group, brokerSet);
-  const shape = { name: podNameOf(group), group: group.name, version: context.version, claim };
+  const name = podNameOf(group, brokerSet.spec.backup);
+  const shape = { name, group: group.name, version: context.version, claim };
   const pod = backupCheckPod(brokerSet, shape);
   const metadata = { ...pod.metadata, ownerReferences: [controllerReference(object)] };
   try {

@@ -2,7 +2,7 @@
 import { BACKUP_CHECK, type BackupCheck, CHECK_SECONDS_MAX } from '../../../manifest/mod.ts';
 import { type ContainerEnd, findCause, type LivePod, podFacts } from '../../workload/pod-facts.ts';
 
-export type Outcome = Omit<BackupCheck, 'at'>;
+export type Outcome = Pick<BackupCheck, 'message' | 'result'>;
 
 /** The documented exit code of `gantry backups check` for a damaged backup. */
 export const DAMAGED_EXIT = 9;

@@ -180,9 +180,14 @@ test('only the owner grants a topic, and the end of a grant blocks no other chan
     expect(await open()).toEqual([false, false, true]);
     await world.put('User', 'red/app', { enabled: false });
     expect(await open()).toEqual([false, false, false]);
-    await grant('red');
+    const grants = [{ tenant: 'red', actions: ['Pub', 'Sub'] }];
+    const received = async () => (await world.stored()).tenants.flatMap((one) => one.received);
+    await world.put('Topic', 'blue/orders', { grants });
+    // It has unread messages, so it waits.
     await world.delete(teamObject('Topic', 'blue/orders'));
-    expect((await world.stored()).tenants.flatMap(({ received }) => received)).toEqual([]);
+    expect(await received()).toMatchObject([{ actions: ['Sub'] }]);
+    await world.put('Topic', 'blue/orders', { deletionPolicy: 'Retain' });
+    expect(await received()).toEqual([]);
   }));
 
 test('a grant of a Tenant outlasts the move of its topic into another, until that is closed', () =>

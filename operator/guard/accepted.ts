@@ -15,11 +15,9 @@ import {
   readObject,
   withDefaults,
 } from '../../manifest/mod.ts';
-import { type Condition, controllerOf, type KubeObject } from '../kube/mod.ts';
+import { type Condition, controllerOf, HELD, type KubeObject } from '../kube/mod.ts';
 import { approvalCommand, isApproved } from '../workload/approvals.ts';
 import { withHeldDeletion } from './deletion.ts';
-
-export const HELD = 'ChangeHeld';
 
 /** The part of a status that only the guard writes. */
 export interface GuardStatus {

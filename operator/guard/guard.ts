@@ -8,6 +8,7 @@ import {
   type Condition,
   type Context,
   canonicalJson,
+  HELD,
   KubeError,
   type KubeObject,
   keyOf,
@@ -16,7 +17,7 @@ import {
   type Resource,
   stampConditions,
 } from '../kube/mod.ts';
-import { findHold, type Guarded, guardedOf, HELD, linesOf } from './accepted.ts';
+import { findHold, type Guarded, guardedOf, linesOf } from './accepted.ts';
 import { lossesOfClaims, rememberInClaims } from './claims.ts';
 import { releaseIfAllowed } from './deletion.ts';
 

@@ -37,6 +37,7 @@ export {
   controllerOf,
   controllerReference,
   type Desired,
+  HELD,
   type Key,
   type KubeObject,
   keyOf,

@@ -8,6 +8,8 @@ import { type GrantResults, NO_GRANTS, syncGrants } from '../topics-and-groups/g
 import type { Seen } from '../topics-and-groups/observe.ts';
 import { awaitingEnd, isEnding } from '../topics-and-groups/removal.ts';
 
+type Grants = NonNullable<Topic['spec']['grants']>;
+
 const NO_OWNER = 'no Tenant owns this topic; grant it in `spec.grants` of the Tenant that needs it';
 
 export async function keepGrants(
@@ -18,11 +20,13 @@ export async function keepGrants(
 ): Promise<GrantResults> {
   const claims = actions.some(({ kind }) => kind === 'Claim');
   const isDeleted = observed.deletedForMs !== undefined;
-  const isOurs = isDeleted ? isEnding(observed) : observed.isClaimed || claims;
+  const isKept = observed.kept !== undefined;
+  const isOurs = isDeleted ? isEnding(observed) || isKept : observed.isClaimed || claims;
   if (!isOurs || observed.brokers.length === 0 || scope.isUnknown) return NO_GRANTS;
   const name = topicName(topic);
   const listed = topic.spec.grants ?? [];
-  const grants = isDeleted ? [] : listed;
+  const rest = isEnding(observed) ? [] : onlyReading(listed);
+  const grants = isDeleted ? rest : listed;
   const owner = scope.tenants.find((one) => ownsName(one, name));
   if (owner === undefined) {
     return grants.length === 0 ? NO_GRANTS : { refusals: [NO_OWNER], isChanged: false };
@@ -33,6 +37,13 @@ export async function keepGrants(
   const isCovered = (one: Grant) =>
     one.topic === name && (!keepsOthers || listed.some(({ tenant }) => tenant === one.tenant));
   return await syncGrants(scope, { wanted, isCovered }, context);
+}
+
+/** While a deleted Topic waits, other tenants may read the rest, but add nothing to it. */
+function onlyReading(grants: Grants): Grants {
+  return grants
+    .map((one) => ({ ...one, actions: one.actions.filter((action) => action !== 'Pub') }))
+    .filter(({ actions }) => actions.length > 0);
 }
 
 /** A deleted Topic whose topic stays is released only when no broker has its grants. */

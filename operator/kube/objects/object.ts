@@ -39,6 +39,9 @@ export interface KubeObject {
   readonly held?: HeldChange;
 }
 
+/** The type of the condition that shows a `HeldChange`. */
+export const HELD = 'ChangeHeld';
+
 export interface HeldChange {
   /** The spec and the generation that the API server has. */
   readonly spec: unknown;

@@ -107,7 +107,7 @@ export const inside: Readonly<Record<string, Layering>> = {
         'tenant',
       ],
       ['dashboard', 'site'],
-      ['topics-and-groups', 'backup', 'guard'],
+      ['topics-and-groups', 'backup', 'claims', 'guard'],
       ['workload'],
       ['secrets'],
       ['kube'],

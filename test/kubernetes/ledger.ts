@@ -3,6 +3,7 @@
  * message has its own id; every acknowledgement and every delivery is a line in a file. A message
  * that was acknowledged but never delivered is lost.
  */
+import { randomBytes } from 'node:crypto';
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -20,7 +21,7 @@ export interface LedgerOptions {
   /** Time between two sends of one sender. */
   readonly periodMs?: number;
   readonly senders?: number;
-  /** Bodies are filled up to this size. */
+  /** Bodies get this many random bytes, which compression does not remove. */
   readonly bodyBytes?: number;
   readonly security?: Pick<ClientOptions, 'tls' | 'credentials'>;
 }
@@ -102,7 +103,10 @@ export class Ledger implements AsyncDisposable {
       subscriptions: { [topic]: '*' },
       startFrom: 'first',
       onMessage: (message) => {
-        append(delivered, { id: message.body.toString('utf8').trimEnd(), atMs: Date.now() });
+        append(delivered, {
+          id: message.body.toString('latin1').split(' ', 1)[0] ?? '',
+          atMs: Date.now(),
+        });
       },
     });
     const producer = Producer.start(runtime, { ...polling, group: 'ledger-producer' });
@@ -133,12 +137,13 @@ export class Ledger implements AsyncDisposable {
 
   async #send(sender: number): Promise<void> {
     const { topic, bodyBytes = 0 } = this.#options;
+    const filler = bodyBytes === 0 ? '' : ` ${randomBytes(bodyBytes).toString('base64')}`;
     for (let count = 0; !this.#isOver; count++) {
       const id = `${sender}-${count}`;
       const fromMs = Date.now();
       let pauseMs = this.periodMs;
       try {
-        const { queue } = await this.#producer.send({ topic, body: id.padEnd(bodyBytes) });
+        const { queue } = await this.#producer.send({ topic, body: id + filler });
         append(this.#acknowledged, { id, atMs: Date.now(), broker: queue.brokerName });
       } catch {
         // Not acknowledged, so not lost: a real producer would send it again with the same id.

@@ -69,7 +69,7 @@ test('the volumes of a group grow under load, and no send is refused', LONG, asy
     (await sumMetric(shop, status.masters, 'rocketmq_throughput_in_total')) ?? 0;
   const isBeyondFirstSize = async () => (await stored()) > 420 * MIB;
   const fill = () => until(isBeyondFirstSize, () => 'The brokers store too little', 600_000, 5000);
-  const seen = await shop.whileSending('orders', fill, 12_000);
+  const seen = await shop.whileSending('orders', fill, 16_000);
   showSeen('volumes grow from 400Mi to 1Gi', seen);
   expect(seen).toMatchObject({ lost: [], refused: 0 });
 

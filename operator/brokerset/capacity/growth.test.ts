@@ -80,7 +80,7 @@ test('a need of one replica is a step for all, and the others follow a step that
   const next = (...volumes: Volume[]) => requestOf(reconciled([groupWith(volumes)], GROWING));
   const short = { usedRatio: 0.85 };
   expect(next({}, {}, short)).toEqual({ claim: 'data-it-0-0', size: '30Gi' });
-  expect(next({ requested: 30 }, {}, short)).toEqual({ claim: 'data-it-0-1', size: '30Gi' });
+  expect(next({ requested: 25 }, {}, short)).toEqual({ claim: 'data-it-0-1', size: '25Gi' });
 });
 
 test('without autoGrow nothing grows, and no condition speaks of it', () => {

@@ -112,6 +112,18 @@ test.each<[string, object]>([
   expect(lossesOf('RocketMQCluster', full, now)).toEqual([]);
 });
 
+test.each([
+  [undefined],
+  [{ s3: { ...s3, prefix: 'other' } }],
+  [{ s3: { ...s3, bucket: 'other' } }],
+  [{ s3, discard: true }],
+])('tiered storage that becomes %j is a loss', (tiering) => {
+  const now = { ...full, ...(tiering && { tiering }) };
+  expect(lossesOf('RocketMQCluster', { ...full, tiering: { s3 } }, now)).toEqual([
+    expect.stringMatching(/^spec.tiering/),
+  ]);
+});
+
 test('no step from an open cluster to a closed one is a loss', () => {
   const steps = [
     { tls: { mode: 'Disabled' }, auth: { enabled: false } },

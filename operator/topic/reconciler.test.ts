@@ -170,13 +170,17 @@ describe('a topic', () => {
 });
 
 describe('a topic that is deleted', () => {
-  test('is removed from the brokers, and the event says what it contained', async () => {
+  test('is removed from the brokers once it is read, and the event says what it contained', async () => {
     world.put('Topic', { name: 'orders' }, { deletionPolicy: 'Delete' });
     await settle();
     const queue = { queueId: 0, offsetMin: 1, offsetMax: 5, consumerOffsets: new Map() };
     const contents = { topic: 'orders', kind: 'user', queues: [queue] } as const;
     world.brokers[0]?.contents.set('orders', contents);
     world.kube.delete(resources.topics, 'orders');
+    for (let round = 0; round < 3; round++) await settle();
+    expect(onBrokers()).not.toContain(undefined);
+    expect(condition('Ready')?.message).toContain('nobody has read the 4 messages');
+    queue.consumerOffsets.set('readers', 5);
     for (let round = 0; round < 3; round++) await settle();
     expect(onBrokers()).toEqual([undefined, undefined]);
     expect(world.kube.find(resources.topics, 'orders')).toBeUndefined();

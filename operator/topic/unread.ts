@@ -24,7 +24,8 @@ export async function withUnread(
   const contents = await contentsOf(holders, topic, context);
   const all = [...contents.values()];
   const isShown = (group: string) => whyForeign(scope, group) === undefined;
-  const unread = [...contents].flatMap(([broker, found]) =>
+  const present = [...contents].filter(([, found]) => found !== 'none');
+  const unread = present.flatMap(([broker, found]) =>
     unreadOf({ broker, fromQueue: 0, isShown }, found, consumerGroupsOf(all), all),
   );
   if (unread.length === 0) return seen;

@@ -66,19 +66,14 @@ test('a removed group serves its history, holds up no other, and goes with its o
     expect(idOf(it, 'it-2')).toBe(id);
   }));
 
-test('the bucket cannot be lost by an edit, but can be switched off', () =>
+test('a version that lacks tiered storage is refused, and the bucket can be switched off', () =>
   withHistory(1, async (it) => {
     const file = it.fileOf('it-0');
     const { tiering, ...without } = TIERED;
-    const moved = { ...TIERED, tiering: { ...tiering, s3: { ...s3, prefix: 'b' } } };
-    for (const spec of [without, moved, { ...TIERED, version: '0.2.0' }]) {
-      it.spec = spec;
-      await it.scale(1);
-      expect(it.said('Stalled')).toMatch(
-        /uses mq\/a\/c\/tier\/.+\/it-0\/ for|does not know tiered/,
-      );
-      expect(it.fileOf('it-0')).toBe(file);
-    }
+    it.spec = { ...TIERED, version: '0.2.0' };
+    await it.scale(1);
+    expect(it.said('Stalled')).toContain('does not know tiered');
+    expect(it.fileOf('it-0')).toBe(file);
     it.spec = { ...TIERED, tiering: { ...tiering, discard: true } };
     await it.scale(1);
     await goOn(it, 62_000);

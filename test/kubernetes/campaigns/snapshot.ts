@@ -24,12 +24,13 @@ const plurals: readonly Plural[] = [
 /** Kubernetes creates these in every namespace. */
 const NOT_OURS = new Set(['configmaps/kube-root-ca.crt', 'serviceaccounts/default']);
 
-/** Set by Kubernetes, a hash of something that is compared anyway, or an id that stays for good. */
+/** Set by Kubernetes, a hash of what is compared anyway, an id that stays for good, or a used approval. */
 const GIVEN = new Set([
   'clusterIP',
   'clusterIPs',
   'volumeName',
   'gantrymq.io/applied',
+  'gantrymq.io/approve',
   'gantrymq.io/tier-id',
   'kubectl.kubernetes.io/last-applied-configuration',
   'volume.kubernetes.io/selected-node',
@@ -49,7 +50,7 @@ export async function snapshot({ world, namespace }: Place): Promise<Record<stri
 }
 
 function essence({ metadata, spec, data }: KubeObject, namespace: string): unknown {
-  const { labels, annotations } = metadata;
+  const { labels, annotations = {} } = metadata;
   const text = JSON.stringify({ labels, annotations, spec, data }, (name, value: unknown) =>
     GIVEN.has(name) ? undefined : value,
   );

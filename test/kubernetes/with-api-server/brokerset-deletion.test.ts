@@ -57,6 +57,7 @@ test('one that left the spec says what is on it, and so does its cluster', async
     await producer.send({ topic: 'sold', body: String(count) });
   }
   await world.server.apply(manifest('main'));
+  await world.approve('rocketmqclusters', 'orders');
   const blocked = { type: 'DrainBlocked', status: 'True', reason: 'NotEmpty' };
   await world.awaitCondition('brokersets', 'orders-more', blocked);
   const { metadata } = await world.require('brokersets', 'orders-more');

@@ -3909,6 +3909,8 @@ spec:
                       type: integer
                     spec:
                       type: string
+                    owner:
+                      type: string
                     applied:
                       type: string
                   required:
@@ -8236,6 +8238,9 @@ spec:
                     spec:
                       type: string
                       description: The last spec that was valid and not held, as JSON.
+                    owner:
+                      type: string
+                      description: UID of the cluster that it belongs to.
                     applied:
                       type: string
                       description: Hash of what its cluster had applied.
@@ -9026,6 +9031,8 @@ spec:
                     generation:
                       type: integer
                     spec:
+                      type: string
+                    owner:
                       type: string
                     applied:
                       type: string
@@ -9887,6 +9894,9 @@ spec:
                     spec:
                       type: string
                       description: The last spec that was valid and not held, as JSON.
+                    owner:
+                      type: string
+                      description: UID of the cluster that it belongs to.
                     applied:
                       type: string
                       description: Hash of what its cluster had applied.
@@ -10664,6 +10674,8 @@ spec:
                     generation:
                       type: integer
                     spec:
+                      type: string
+                    owner:
                       type: string
                     applied:
                       type: string
@@ -11560,6 +11572,9 @@ spec:
                     spec:
                       type: string
                       description: The last spec that was valid and not held, as JSON.
+                    owner:
+                      type: string
+                      description: UID of the cluster that it belongs to.
                     applied:
                       type: string
                       description: Hash of what its cluster had applied.
@@ -13518,6 +13533,8 @@ spec:
                     generation:
                       type: integer
                     spec:
+                      type: string
+                    owner:
                       type: string
                     applied:
                       type: string
@@ -15824,6 +15841,9 @@ spec:
                     spec:
                       type: string
                       description: The last spec that was valid and not held, as JSON.
+                    owner:
+                      type: string
+                      description: UID of the cluster that it belongs to.
                     applied:
                       type: string
                       description: Hash of what its cluster had applied.
@@ -16713,6 +16733,8 @@ spec:
                     generation:
                       type: integer
                     spec:
+                      type: string
+                    owner:
                       type: string
                     applied:
                       type: string
@@ -17719,6 +17741,9 @@ spec:
                     spec:
                       type: string
                       description: The last spec that was valid and not held, as JSON.
+                    owner:
+                      type: string
+                      description: UID of the cluster that it belongs to.
                     applied:
                       type: string
                       description: Hash of what its cluster had applied.
@@ -18143,6 +18168,8 @@ spec:
                     generation:
                       type: integer
                     spec:
+                      type: string
+                    owner:
                       type: string
                     applied:
                       type: string
@@ -18615,6 +18642,9 @@ spec:
                     spec:
                       type: string
                       description: The last spec that was valid and not held, as JSON.
+                    owner:
+                      type: string
+                      description: UID of the cluster that it belongs to.
                     applied:
                       type: string
                       description: Hash of what its cluster had applied.
@@ -18935,6 +18965,8 @@ spec:
                     generation:
                       type: integer
                     spec:
+                      type: string
+                    owner:
                       type: string
                     applied:
                       type: string
@@ -19289,6 +19321,9 @@ spec:
                     spec:
                       type: string
                       description: The last spec that was valid and not held, as JSON.
+                    owner:
+                      type: string
+                      description: UID of the cluster that it belongs to.
                     applied:
                       type: string
                       description: Hash of what its cluster had applied.
@@ -19655,6 +19690,8 @@ spec:
                     generation:
                       type: integer
                     spec:
+                      type: string
+                    owner:
                       type: string
                     applied:
                       type: string
@@ -20055,6 +20092,9 @@ spec:
                     spec:
                       type: string
                       description: The last spec that was valid and not held, as JSON.
+                    owner:
+                      type: string
+                      description: UID of the cluster that it belongs to.
                     applied:
                       type: string
                       description: Hash of what its cluster had applied.
@@ -20398,6 +20438,8 @@ spec:
                     generation:
                       type: integer
                     spec:
+                      type: string
+                    owner:
                       type: string
                     applied:
                       type: string
@@ -20769,6 +20811,9 @@ spec:
                     spec:
                       type: string
                       description: The last spec that was valid and not held, as JSON.
+                    owner:
+                      type: string
+                      description: UID of the cluster that it belongs to.
                     applied:
                       type: string
                       description: Hash of what its cluster had applied.

@@ -114,7 +114,9 @@ export function clusterLosses(before: RocketMQCluster, now: RocketMQCluster): Lo
   const judged = { ...clusterDecisions, ...harmless(...Object.keys(buckets)) };
   const own = lossesOf(judged, { before: before.spec, now: now.spec });
   const present = childrenOf(now);
-  const ofComponents = childrenOf(before).flatMap((child) => {
+  // A new proxy is a new way in, so it is compared with one that inherits everything.
+  const withProxy = { ...before, spec: { proxy: {}, ...before.spec } } as RocketMQCluster;
+  const ofComponents = childrenOf(now.spec.proxy ? withProxy : before).flatMap((child) => {
     const next = present.find((one) => one.kind === child.kind && nameOf(one) === nameOf(child));
     const setName = nameOf(child).slice(before.metadata.name.length + 1);
     const placed = ({ path, message }: Loss): Loss => ({

@@ -124,6 +124,13 @@ test.each([
   ]);
 });
 
+test('a new proxy is judged by what it would inherit', () => {
+  const { proxy: _none, ...without } = full;
+  const added = (proxy: object) => lossesOf('RocketMQCluster', without, { ...without, proxy });
+  expect(added({ replicas: 3 })).toEqual([]);
+  expect(added({ tls: { mode: 'Disabled' } }).join()).toContain('no TLS');
+});
+
 test('no step from an open cluster to a closed one is a loss', () => {
   const steps = [
     { tls: { mode: 'Disabled' }, auth: { enabled: false } },

@@ -6,6 +6,7 @@ const accepted = block(
   {
     generation: Type.Integer({ description: 'The generation that the operator acts on.' }),
     spec: Type.String({ description: 'The last spec that was valid and not held, as JSON.' }),
+    owner: Type.Optional(Type.String({ description: 'UID of the cluster that it belongs to.' })),
     applied: Type.Optional(Type.String({ description: 'Hash of what its cluster had applied.' })),
   },
   { description: 'What an edit is compared with, to find what it would lose.' },

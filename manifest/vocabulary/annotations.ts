@@ -128,6 +128,11 @@ export const annotations = {
     by: 'operator',
     doc: 'On a claim of a broker: the fields of its set that protect the messages. A new set that would lower them waits for an approval.',
   },
+  clusterProtection: {
+    name: 'gantrymq.io/cluster-protection',
+    by: 'operator',
+    doc: 'On a claim of a broker: the same for the fields that only its cluster has.',
+  },
   tierId: {
     name: 'gantrymq.io/tier-id',
     by: 'operator',

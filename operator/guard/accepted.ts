@@ -32,6 +32,8 @@ interface Accepted {
   readonly spec: string;
   /** Of a cluster's component: the hash of what the cluster had applied. */
   readonly applied?: string;
+  /** Of a cluster's component: the UID of that cluster. */
+  readonly owner?: string;
 }
 
 export interface Guarded extends KubeObject {
@@ -70,7 +72,16 @@ export function guardedOf(object: KubeObject): Guarded {
   const before = accepted && accepted.generation >= observedGeneration ? accepted : undefined;
   const guard = { stored: { accepted, held }, isNew: !accepted && observedGeneration < 0 };
   const start = guard.isNew && held !== undefined && { held: heldStartOf(object, held) };
-  return withHeldDeletion(judge({ ...object, status, guard, ...start }, before));
+  const judged = judge({ ...object, status, guard, ...start }, before);
+  return isProtected(judged, before) ? withHeldDeletion(judged) : judged;
+}
+
+/** An invalid spec that lacks the field does not end the protection. */
+function isProtected({ guard, metadata, spec }: Guarded, before: Accepted | undefined): boolean {
+  if (metadata.deletionTimestamp === undefined) return false;
+  const { spec: accepted = '' } = guard.due ?? before ?? {};
+  const specs = [spec, accepted && JSON.parse(accepted)] as (Spec | undefined)[];
+  return specs.some((one) => one?.['deletionProtection'] === true);
 }
 
 /** Only the claims show why a new set waits, so other reconcilers learn of it from its status. */
@@ -89,13 +100,17 @@ export function lossesSince(before: unknown, object: KubeObject): Loss[] {
 
 /** Says why the losses wait. Undefined if they are approved. `since` tells equal edits apart. */
 export function findHold(
-  { kind, metadata }: KubeObject,
+  object: KubeObject,
   losses: readonly Loss[],
   since: number,
 ): string | undefined {
+  const { kind, metadata } = object;
   const step = `lose-${hashText(JSON.stringify([since, losses])).slice(0, 8)}`;
   if (losses.length === 0 || isApproved(step, metadata)) return undefined;
-  const advice = `Apply the former manifest, or accept this with ${approvalCommand(step, metadata, kind)}`;
+  const undo = findCluster(object)
+    ? "Write the former values into the cluster's manifest"
+    : 'Apply the former manifest';
+  const advice = `${undo}, or accept this with ${approvalCommand(step, metadata, kind)}`;
   return [...linesOf(losses), advice].join('\n');
 }
 
@@ -130,16 +145,33 @@ function judge(object: Guarded, before: Accepted | undefined): Guarded {
 function findDue(object: KubeObject, before: Accepted | undefined): Accepted | undefined {
   const { generation = 0, annotations: own } = object.metadata;
   const applied = own?.[annotations.applied.name];
-  if (before?.generation === generation && before.applied === applied) return undefined;
-  const isValid = 'manifest' in readObject(object.kind as KindName, object);
-  // An invalid spec changes nothing, so the next one is compared with the one before it.
-  const spec = isValid ? JSON.stringify(object.spec) : (before?.spec ?? '');
-  return { generation, spec, ...(applied !== undefined && { applied }) };
+  const owner = findCluster(object);
+  const isSame = before?.applied === applied && before?.owner === owner;
+  if (before?.generation === generation && isSame) return undefined;
+  const marks = {
+    ...(applied !== undefined && { applied }),
+    ...(owner !== undefined && { owner }),
+  };
+  return { generation, spec: lastValidOf(object, before), ...marks };
 }
 
-/** The cluster's own guard has judged what the cluster applies. But that accepts no edit that is held. */
+/** An invalid spec changes nothing, so the next one is compared with the one before it. */
+function lastValidOf(object: KubeObject, before: Accepted | undefined): string {
+  const isValid = 'manifest' in readObject(object.kind as KindName, object);
+  return isValid ? JSON.stringify(object.spec) : (before?.spec ?? '');
+}
+
+function findCluster(object: KubeObject): string | undefined {
+  const owner = controllerOf(object);
+  return owner?.kind === 'RocketMQCluster' ? owner.uid : undefined;
+}
+
+/**
+ * The cluster's own guard has judged what the cluster applies. But that accepts no edit that is held, and
+ * a cluster that adopts a component has not seen its former spec.
+ */
 function isFromCluster(object: Guarded, before: Accepted, now: Accepted): boolean {
-  const isComponent = controllerOf(object)?.kind === 'RocketMQCluster';
+  const isComponent = now.owner !== undefined && now.owner === before.owner;
   return isComponent && before.applied !== now.applied && object.guard.stored.held === undefined;
 }
 

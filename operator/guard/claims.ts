@@ -1,34 +1,61 @@
 /**
- * The claims of a broker set outlive it. So they remember the fields whose change can lose something, and
- * a set that is created again is judged like an edit of the former one.
+ * The claims of brokers outlive their set and their cluster. So they remember the fields whose change can
+ * lose something, and an object that is created again is judged like an edit of the former one.
  */
-import { annotations, type Loss, labels, losingFieldsOf, readObject } from '../../manifest/mod.ts';
+import {
+  annotations,
+  CLUSTER_LABEL,
+  type KindName,
+  type Loss,
+  labels,
+  losingFieldsOf,
+  readObject,
+} from '../../manifest/mod.ts';
 import { type Context, canonicalJson, type KubeObject, keyOf, resources } from '../kube/mod.ts';
 import { lossesSince } from './accepted.ts';
 
-const { name: REMEMBERED } = annotations.protection;
+interface Memory {
+  readonly annotation: string;
+  /** The label by which claims name the object. */
+  readonly label: string;
+  /** If absent, all losing fields are remembered. */
+  readonly fields?: readonly string[];
+}
+
+const MEMORIES: Readonly<Record<string, Memory>> = {
+  BrokerSet: { annotation: annotations.protection.name, label: labels.instance.name },
+  // Its sets remember all that they inherit.
+  RocketMQCluster: {
+    annotation: annotations.clusterProtection.name,
+    label: CLUSTER_LABEL,
+    fields: ['deletionProtection', 'external', 'networkPolicy'],
+  },
+};
+
+export function isRemembered({ kind, metadata }: KubeObject): boolean {
+  return Object.hasOwn(MEMORIES, kind) && metadata.deletionTimestamp === undefined;
+}
 
 export async function rememberInClaims(object: KubeObject, context: Context): Promise<void> {
-  const read = readObject('BrokerSet', object);
-  if (!('manifest' in read) || read.manifest.metadata.annotations[annotations.paused.name]) return;
-  const text = canonicalJson(losingFieldsOf(read.manifest));
-  for (const claim of claimsOf(object, context)) {
+  const found = findRemembered(object);
+  if (found === undefined || object.metadata.annotations?.[annotations.paused.name]) return;
+  const { memory, judged } = found;
+  const text = canonicalJson(judged);
+  for (const claim of claimsOf(object, memory, context)) {
     const { annotations: own, uid } = claim.metadata;
-    if (own?.[REMEMBERED] === text) continue;
-    const patch = { metadata: { annotations: { [REMEMBERED]: text } } };
+    if ((own?.[memory.annotation] ?? '{}') === text) continue;
+    const patch = { metadata: { annotations: { [memory.annotation]: text } } };
     await context.client.patch(resources.claims, keyOf(claim), patch, { uid });
   }
 }
 
 export function lossesOfClaims(object: KubeObject, context: Pick<Context, 'caches'>): Loss[] {
-  const read = readObject('BrokerSet', object);
-  if (!('manifest' in read)) return [];
-  const { spec } = read.manifest;
-  const judged = losingFieldsOf(read.manifest);
+  const found = findRemembered(object);
+  if (found === undefined) return [];
+  const { memory, judged, spec } = found;
   const others = Object.entries(spec).filter(([name]) => !Object.hasOwn(judged, name));
-  const texts = new Set(
-    claimsOf(object, context).map((one) => one.metadata.annotations?.[REMEMBERED]),
-  );
+  const claims = claimsOf(object, memory, context);
+  const texts = new Set(claims.map(({ metadata }) => metadata.annotations?.[memory.annotation]));
   const losses = [...texts].flatMap((text) => {
     const former = parse(text);
     return former ? lossesSince({ ...Object.fromEntries(others), ...former }, object) : [];
@@ -36,14 +63,30 @@ export function lossesOfClaims(object: KubeObject, context: Pick<Context, 'cache
   return [...new Map(losses.map((loss) => [loss.path, loss])).values()];
 }
 
-/** The claims that have messages of the set. */
-function claimsOf({ metadata }: KubeObject, { caches }: Pick<Context, 'caches'>): KubeObject[] {
+/** Undefined if the spec is invalid. */
+function findRemembered(object: KubeObject) {
+  const memory = MEMORIES[object.kind];
+  const read = readObject(object.kind as KindName, object);
+  if (memory === undefined || !('manifest' in read)) return undefined;
+  const losing = Object.entries(losingFieldsOf(read.manifest));
+  const judged = Object.fromEntries(
+    losing.filter(([name]) => memory.fields?.includes(name) ?? true),
+  );
+  return { memory, judged, spec: read.manifest.spec };
+}
+
+/** The claims that have messages of the object. */
+function claimsOf(
+  { metadata }: KubeObject,
+  { label }: Memory,
+  { caches }: Pick<Context, 'caches'>,
+): KubeObject[] {
   return caches
     .of(resources.claims)
     .all(metadata.namespace)
     .filter(
       ({ metadata: { labels: own, annotations: marks, deletionTimestamp } }) =>
-        own?.[labels.instance.name] === metadata.name &&
+        own?.[label] === metadata.name &&
         own[labels.component.name] === 'broker' &&
         marks?.[annotations.drainedAt.name] === undefined &&
         deletionTimestamp === undefined,

@@ -13,12 +13,10 @@ import { hasFinalizer, isTerminating, setFinalizer } from '../workload/deletion.
 const { name } = finalizers.teardown;
 const resource = resources.rocketMQClusters;
 
+/** For a protected cluster that is deleted. */
 export function withHeldDeletion<T extends KubeObject>(object: T): T {
-  const { deletionTimestamp, ...metadata } = object.metadata;
-  const { deletionProtection } = (object.spec ?? {}) as { readonly deletionProtection?: boolean };
-  if (!deletionProtection || deletionTimestamp === undefined || !hasFinalizer(object, name)) {
-    return object;
-  }
+  const { deletionTimestamp: _hidden, ...metadata } = object.metadata;
+  if (!hasFinalizer(object, name)) return object;
   const keep = approvalCommand(keepStep(object), metadata, object.kind);
   const message = [
     `the cluster was deleted, but has deletionProtection, and runs on. To delete it, turn that field off. To keep it, run ${keep}, wait until the object is gone, and apply its manifest again`,
@@ -31,15 +29,24 @@ export function withHeldDeletion<T extends KubeObject>(object: T): T {
 /** Returns whether the object is gone. Its components stay, unless their namespace goes. */
 export async function releaseIfAllowed(object: KubeObject, context: Context): Promise<boolean> {
   const { metadata } = object;
-  if (object.held?.reason !== 'Protected') return false;
-  const isKept = isApproved(keepStep(object), metadata) || metadata.finalizers?.includes('orphan');
-  if (!isKept && !(await isTerminating(metadata.namespace ?? '', context))) return false;
+  if (!(await leavesComponents(object, context))) return false;
   const { client } = context;
   await client.remove(resource, keyOf(object), { uid: metadata.uid, propagation: 'Orphan' });
   const now = await client.find(resource, keyOf(object));
   if (now?.metadata.uid !== metadata.uid) return true;
   await setFinalizer(context, now, { resource, name, present: false });
   return true;
+}
+
+async function leavesComponents(object: KubeObject, context: Context): Promise<boolean> {
+  const { held, metadata } = object;
+  if (!hasFinalizer(object, name)) return false;
+  // `kubectl delete --cascade=orphan` adds this finalizer.
+  const isOrphaning = metadata.finalizers?.includes('orphan') === true;
+  if (held?.reason !== 'Protected') return isOrphaning && metadata.deletionTimestamp !== undefined;
+  if (isOrphaning) return true;
+  if (isApproved(keepStep(object), metadata)) return true;
+  return await isTerminating(metadata.namespace ?? '', context);
 }
 
 function keepStep({ metadata }: KubeObject): string {

@@ -18,7 +18,7 @@ import {
   stampConditions,
 } from '../kube/mod.ts';
 import { findHold, type Guarded, guardedOf, linesOf } from './accepted.ts';
-import { lossesOfClaims, rememberInClaims } from './claims.ts';
+import { isRemembered, lossesOfClaims, rememberInClaims } from './claims.ts';
 import { releaseIfAllowed } from './deletion.ts';
 
 export { asAccepted } from './accepted.ts';
@@ -32,22 +32,21 @@ export function guarded(reconciler: Reconciler): Reconciler {
 
 async function reconcile(kind: Reconciler, seen: Guarded, context: Context): Promise<Outcome> {
   if (await releaseIfAllowed(seen, context)) return {};
-  const isSet = seen.kind === 'BrokerSet' && seen.metadata.deletionTimestamp === undefined;
-  const isStart = isSet && seen.guard.isNew;
+  const isStart = isRemembered(seen) && seen.guard.isNew;
   const judged = isStart ? withHeldStart(seen, context) : seen;
   const object = await record(kind.resource, judged, context);
   if (isStart && judged.held !== undefined) return {};
   const outcome = await kind.reconcile(object, context);
-  if (isSet) await rememberInClaims(object, context);
+  if (isRemembered(seen)) await rememberInClaims(object, context);
   return outcome;
 }
 
-/** A new set has no former spec to run on, so it does not start. */
+/** A new object has no former spec to run on, so it does not start. */
 function withHeldStart({ held: _shown, ...object }: Guarded, context: Context): Guarded {
   const hold = findHold(object, lossesOfClaims(object, context), 0);
   if (hold === undefined) return object;
   const { spec, metadata, guard } = object;
-  const message = `no broker starts, because the claims belonged to a set with more protection:\n${hold}`;
+  const message = `no broker starts, because the claims had more protection:\n${hold}`;
   const held = {
     spec,
     generation: metadata.generation ?? 0,

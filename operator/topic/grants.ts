@@ -5,7 +5,7 @@ import { type Topic, topicName } from '../../manifest/mod.ts';
 import type { Context } from '../kube/mod.ts';
 import type { EntityPlan } from '../topics-and-groups/actions.ts';
 import { type GrantResults, NO_GRANTS, syncGrants } from '../topics-and-groups/grants.ts';
-import type { Seen } from '../topics-and-groups/observe.ts';
+import type { Observed, Seen } from '../topics-and-groups/observe.ts';
 import { awaitingEnd, isEnding } from '../topics-and-groups/removal.ts';
 
 type Grants = NonNullable<Topic['spec']['grants']>;
@@ -20,13 +20,11 @@ export async function keepGrants(
 ): Promise<GrantResults> {
   const claims = actions.some(({ kind }) => kind === 'Claim');
   const isDeleted = observed.deletedForMs !== undefined;
-  const isKept = observed.kept !== undefined;
-  const isOurs = isDeleted ? isEnding(observed) || isKept : observed.isClaimed || claims;
+  const isOurs = isDeleted ? isLeaving(observed) : observed.isClaimed || claims;
   if (!isOurs || observed.brokers.length === 0 || scope.isUnknown) return NO_GRANTS;
   const name = topicName(topic);
   const listed = topic.spec.grants ?? [];
-  const rest = isEnding(observed) ? [] : onlyReading(listed);
-  const grants = isDeleted ? rest : listed;
+  const grants = isDeleted ? grantsOfDeleted(listed, observed) : listed;
   const owner = scope.tenants.find((one) => ownsName(one, name));
   if (owner === undefined) {
     return grants.length === 0 ? NO_GRANTS : { refusals: [NO_OWNER], isChanged: false };
@@ -39,8 +37,13 @@ export async function keepGrants(
   return await syncGrants(scope, { wanted, isCovered }, context);
 }
 
+function isLeaving(observed: Observed<unknown>): boolean {
+  return isEnding(observed) || observed.kept !== undefined;
+}
+
 /** While a deleted Topic waits, other tenants may read the rest, but add nothing to it. */
-function onlyReading(grants: Grants): Grants {
+function grantsOfDeleted(grants: Grants, observed: Observed<unknown>): Grants {
+  if (isEnding(observed)) return [];
   return grants
     .map((one) => ({ ...one, actions: one.actions.filter((action) => action !== 'Pub') }))
     .filter(({ actions }) => actions.length > 0);

@@ -14,10 +14,16 @@ spec:
         apiVersions: ["*"]
         operations: [DELETE]
         resources: [rocketmqclusters]
+  variables:
+    # The operator may not have accepted the edit that removes the field.
+    - name: isProtected
+      expression: >-
+        oldObject.spec.?deletionProtection.orValue(false)
+        || oldObject.?status.?accepted.?spec.orValue('').contains('"deletionProtection":true')
   validations:
     # A namespace that is being deleted loses its volumes anyway, and would only hang.
     - expression: >-
-        !oldObject.spec.?deletionProtection.orValue(false) || has(oldObject.metadata.deletionTimestamp)
+        !variables.isProtected || has(oldObject.metadata.deletionTimestamp)
         || has(namespaceObject.metadata.deletionTimestamp)
       message: the cluster has deletionProtection; turn that field off first, and approve the edit
       reason: Forbidden

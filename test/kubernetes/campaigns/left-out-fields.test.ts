@@ -99,10 +99,8 @@ afterAll(async () => {
 /** Resolves when the edit is carried out, or when the status says why it is not. */
 async function outcomeOf(spec: object): Promise<string> {
   const refusal = await apply('RocketMQCluster', 'it', { spec }).then(() => '', String);
-  if (refusal !== '') {
-    expect(refusal).toContain('is invalid');
-    return 'refused';
-  }
+  expect(refusal).toMatch(/^$|is invalid/);
+  if (refusal !== '') return 'refused';
   let outcome: string | undefined;
   await until(
     async () => {
@@ -142,15 +140,14 @@ test.each(sample([...pathsIn(SPEC)], SAMPLE).map((path) => [path.join('.'), path
   async (field, path) => {
     const outcome = await outcomeOf(without(SPEC, path));
     console.log(`| ${field} | ${outcome} |`);
-    if (outcome === 'ChangeHeld' || outcome === 'Stalled') {
-      await expect.poll(needsAction).toMatchObject({ status: 'True' });
-    }
+    const waits = outcome === 'ChangeHeld' || outcome === 'Stalled';
+    await expect.poll(needsAction).toMatchObject({ status: waits ? 'True' : 'False' });
     await expectAsSafeAsBefore(`without ${field}`);
 
     // A default may protect better than the manifest. Then the way back lowers something.
     if (lowered(await protectionOf(place), first).length > 0) {
       console.log(`| ${field} | back by an approval |`);
-      expect(await outcomeOf(SPEC)).toBe('ChangeHeld');
+      await apply('RocketMQCluster', 'it', { spec: SPEC });
       await world.approve('rocketmqclusters', 'it');
       await converged(place);
     }

@@ -164,6 +164,7 @@ test.each([
     dashboard: { route: { gateway, host: 'admin.example.com', path: '/mq' } },
     proxy: { replicas: 1, tls: { mode: 'Permissive' }, listeners },
   });
+  await world.approve('rocketmqclusters', 'it');
   for (const name of [`${kind} it-proxy`, 'HTTPRoute it-dashboard']) {
     await expect.poll(statusText, PATIENT).toContain(`no Gateway has accepted ${name} yet`);
   }

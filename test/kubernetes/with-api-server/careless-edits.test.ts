@@ -105,37 +105,48 @@ test('an approval counts for one edit, and reaches the components', async () => 
   await remove('rocketmqcluster', 'once');
 });
 
-test('a cluster that is installed again with less retention starts no broker until that is approved', async () => {
-  await applyCluster('again', 'retentionHours: 2160');
+test('a cluster that is installed again with less protection starts no broker until that is approved', async () => {
+  const closed = 'networkPolicy: { clients: [{ podSelector: { matchLabels: { app: shop } } }] }';
+  await applyCluster('again', 'retentionHours: 2160', closed);
   await world.awaitReady('rocketmqclusters', 'again');
   await expect
     .poll(
       async () => (await world.require('persistentvolumeclaims', 'data-again-main-0-0')).metadata,
     )
-    .toHaveProperty(['annotations', 'gantrymq.io/protection']);
+    .toHaveProperty(['annotations', 'gantrymq.io/cluster-protection']);
   await remove('rocketmqcluster', 'again');
   await gone('rocketmqclusters', 'again');
   await gone('statefulsets', 'again-main-0');
 
-  await applyCluster('again', '');
+  await applyCluster('again', 'retentionHours: 2160');
+  expect(await world.awaitHeld('rocketmqclusters', 'again')).toContain('networkPolicy.clients');
+  expect(await world.find('brokersets', 'again-main')).toBeUndefined();
+  await applyCluster('again', '', closed);
   await needsAction('again', /no broker starts.*2160 → 72/);
   expect(await world.find('statefulsets', 'again-main-0')).toBeUndefined();
-  await applyCluster('again', 'retentionHours: 2160');
+  await applyCluster('again', 'retentionHours: 2160', closed);
   await world.awaitReady('rocketmqclusters', 'again');
   await world.awaitCondition('rocketmqclusters', 'again', { type: 'NeedsAction', status: 'False' });
   await remove('rocketmqcluster', 'again');
 });
 
 test('a protected cluster outlasts its deletion, with and without the admission policy', async () => {
-  const protect = () => applyCluster('kept', '', 'deletionProtection: true');
+  const protect = () => applyCluster('kept', 'retentionHours: 100', 'deletionProtection: true');
   await protect();
   await world.awaitReady('rocketmqclusters', 'kept');
   const pods = await podsOf('kept');
 
+  // An invalid spec without the field does not end the protection.
+  await applyCluster('kept', 'diskWatermarks: { cleanAt: 95 }');
   await remove('rocketmqcluster', 'kept');
+  await world.awaitHeld('rocketmqclusters', 'kept');
+  await protect();
   await needsAction('kept', /was deleted, but has deletionProtection/);
   await world.approve('rocketmqclusters', 'kept');
   await gone('rocketmqclusters', 'kept');
+  // The new object has no former spec, so the components that it adopts judge for themselves.
+  await applyCluster('kept', '', 'deletionProtection: true');
+  expect(await world.awaitHeld('brokersets', 'kept-main')).toContain('100 → 72');
   await protect();
   await world.awaitReady('rocketmqclusters', 'kept');
   expect(await podsOf('kept')).toEqual(pods);
@@ -146,11 +157,24 @@ test('a protected cluster outlasts its deletion, with and without the admission 
     .poll(() => remove('rocketmqcluster', 'kept', '--dry-run=server').catch(String))
     .toContain('the cluster has deletionProtection');
   await applyCluster('kept', '');
+  await expect(remove('rocketmqcluster', 'kept')).rejects.toThrow('has deletionProtection');
   await world.approve('rocketmqclusters', 'kept');
   await world.awaitReady('rocketmqclusters', 'kept');
   await remove('rocketmqcluster', 'kept');
   await gone('brokersets', 'kept-main');
   await world.server.kubectl(['delete', '-f', '-'], policy);
+});
+
+test('a cluster that is deleted without its dependents leaves its components', async () => {
+  await applyCluster('alone', '');
+  await world.awaitReady('rocketmqclusters', 'alone');
+  const pods = await podsOf('alone');
+  await remove('rocketmqcluster', 'alone', '--cascade=orphan');
+  await gone('rocketmqclusters', 'alone');
+  expect((await world.require('brokersets', 'alone-main')).metadata.deletionTimestamp).toBe(
+    undefined,
+  );
+  expect(await podsOf('alone')).toEqual(pods);
 });
 
 test('a deleted Topic stays until its messages are read, or until a person gives them up', async () => {

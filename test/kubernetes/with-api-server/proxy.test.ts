@@ -17,10 +17,12 @@ const ready = () => world.awaitReady('rocketmqclusters', 'it');
 beforeAll(async () => {
   world = await World.start();
   await world.server.apply(clusterManifest());
+  await ready();
   await setProxy({
     autoscaled: true,
     listeners: { grpc: { service: { type: 'LoadBalancer' }, allowUnauthenticated: true } },
   });
+  await world.approve('rocketmqclusters', 'it');
   await ready();
 });
 

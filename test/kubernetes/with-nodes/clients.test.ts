@@ -69,6 +69,7 @@ async function proxyPods(): Promise<string[]> {
 test('a gRPC client outside uses the node port, and no call fails while the proxies restart for a new certificate', async () => {
   const listeners = { grpc: { service: { type: 'NodePort' }, allowUnauthenticated: true } };
   await shop.patch('rmq', 'it', { spec: { proxy: { replicas: 2, listeners } } });
+  await shop.approve('rmq', 'it');
   await shop.admin('it', 'topic', 'create', 'Outside');
   const files = [
     `--from-literal=tls.crt=${serverCertificate}`,

@@ -767,6 +767,8 @@ spec:
                       type: integer
                     spec:
                       type: string
+                    owner:
+                      type: string
                     applied:
                       type: string
                   required:
@@ -1662,6 +1664,9 @@ spec:
                     spec:
                       type: string
                       description: The last spec that was valid and not held, as JSON.
+                    owner:
+                      type: string
+                      description: UID of the cluster that it belongs to.
                     applied:
                       type: string
                       description: Hash of what its cluster had applied.

@@ -334,6 +334,7 @@ describe('kubectl', () => {
         readyGroups: 2,
         version: '1.2.3',
         masters: 'shown-0-0',
+        diskFullIn: '7h',
         conditions: [
           ['Ready', 'AllReady'],
           ['ReplicationHealthy', 'AllInSync'],
@@ -351,10 +352,10 @@ describe('kubectl', () => {
       await server.kubectl(['get', 'rmqbs', 'shown', '-o', 'wide'])
     ).split('\n');
     expect(heads.replaceAll(/\s+/g, ' ').trim()).toBe(
-      'NAME GROUPS SERVING REPLICAS IN-SYNC VERSION PHASE AGE REASON MASTERS STORAGE DURABILITY',
+      'NAME GROUPS SERVING REPLICAS IN-SYNC VERSION PHASE AGE REASON MASTERS STORAGE FULL-IN DURABILITY',
     );
     expect(row.replaceAll(/\s+/g, ' ').trim()).toMatch(
-      /^shown 2 2 1 True 1\.2\.3 Ready \d+s AllReady shown-0-0 20Gi Quorum$/,
+      /^shown 2 2 1 True 1\.2\.3 Ready \d+s AllReady shown-0-0 20Gi 7h Quorum$/,
     );
   });
 

@@ -146,6 +146,8 @@ test('all that is asked is granted, and all that is granted is asked', async () 
   await world.server.apply(hasty({ groups: 2, size: '2Gi' }));
   await settled();
   await world.server.apply(hasty({ groups: 1, size: '2Gi' }));
+  // This also turns the network policy off.
+  await world.approve('rocketmqclusters', 'it');
   await isGone('statefulsets', 'it-broker-1');
   await settled();
   await world.server.kubectl([

@@ -33,6 +33,8 @@ const UNUSUAL = [
   'get pods',
   // For the check of backups.
   'create pods',
+  // For a deleted cluster whose components stay.
+  'delete rocketmqclusters',
   // For volumes that are lost or move.
   'list nodes',
   'get persistentvolumes',

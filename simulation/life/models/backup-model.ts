@@ -15,8 +15,8 @@ export const RESTORING = [
 const BACKUP_MS = 120_000;
 
 export class BackupModel extends MessageModel {
-  /** The settings of the restored broker. */
-  readonly restoring = [...RESTORING, 'brokerClusterName=copy'];
+  /** The settings of the restored broker. It is open, so it must say so for a secured group. */
+  readonly restoring = [...RESTORING, 'brokerClusterName=copy', 'authenticationEnabled=false'];
   restored: Host | undefined;
   /** A restore needs that after the log of the backups was given up. */
   namesTime = false;

@@ -170,6 +170,7 @@ test("a certificate of the clients' authority sends to a granted topic, until it
     }),
     teamObject('Topic', 'red/carts', {
       topicName: 'red%carts',
+      deletionPolicy: 'Retain',
       grants: [{ tenant: 'blue', actions: ['Pub'] }],
     }),
   );

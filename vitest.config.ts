@@ -4,116 +4,34 @@
  */
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
-import { byForm } from './test/form.ts';
+import { parseCLI } from 'vitest/node';
+import { byForm, type Form, forms, isAtLeast } from './test/form.ts';
 import { LongestFirst } from './test/longest-first.ts';
 import { layers } from './tools/architecture.ts';
 
 // Workers and the programs that they start keep compiled code between runs.
 process.env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, 'node_modules/.cache/gantry');
 
-const hasCoverage = process.argv.includes('--coverage');
 const components = layers.flat().join(',');
-/** Long tests of whole simulated clusters. They run with the simulations, without coverage. */
-const longClusters = [
-  `{${components}}/**/planted-defects.test.ts`,
-  'broker/{limits,poison-messages}.test.ts',
-  'broker/failover/{full-disks,lost-records,mistakes,recovery}.test.ts',
-  'broker/tier/owning/ownership.test.ts',
-  'controller/containment.test.ts',
-  'dashboard/{teams,tenants}.test.ts',
-  'test/{closed-cluster,closed-teams,closed-retries,counted-requests,fair-shares,shared-users}.test.ts',
-  'test/missing-keys.test.ts',
-  'test/tenant-limits*.test.ts',
-  'broker/limits/shared-tables.test.ts',
-  'test/servers/*.test.ts',
-];
+const namesPaths = parseCLI(['vitest', ...process.argv.slice(2)]).filter.length > 0;
 
-/** Slow files that a form leaves to the other forms. */
-const leftOut = byForm({
-  quick: [
-    ...longClusters,
-    'admin/survey/topology-reader.test.ts',
-    'broker/{bad-requests,delivery-model,live-options}.test.ts',
-    'broker/{backup/{backups,encrypted-backups,restoring},users/{audited-reads,key-rotation}}.test.ts',
-    'broker/backup-check/check.test.ts',
-    'broker/{changed-bytes,changed-derived-files,changed-entries,changed-files,damaged-files}.test.ts',
-    'broker/tier/{consumers,lost-objects,mistakes,searches,sharing,threads,tiered-requests,tiering,converting/conversion}.test.ts',
-    'broker/failover/majority.test.ts',
-    '{broker/canary/slaves,client/consumer/canary}.test.ts',
-    'broker/acting/{acting,lacking-messages,slave-commits}.test.ts',
-    'broker/dledger/{conversion,dledger}.test.ts',
-    'broker/failover/{damaged-logs,imperfect-stores,lost-controllers}.test.ts',
-    'broker/failover/{failover,hand-over,light-queues,rolling-update,unlisted-master}.test.ts',
-    'broker/{failover/redirects,pulling/zone-reads}.test.ts',
-    'broker/idempotence/duplicates.test.ts',
-    'broker/{retention/removals,clients/held-memory,journal/{log-tables,repair-snapshots}}.test.ts',
-    'broker/{retention/{forecast,pressure},waiting/waiting}.test.ts',
-    'broker/limits/disk-shares.test.ts',
-    'broker/offsets/{lag,lost-offsets,promotions}.test.ts',
-    'broker/pop/many-queues.test.ts',
-    'broker/site/{log-stream,rebuilt-sites,site}.test.ts',
-    '{admin/sites/{lost-messages,new-groups},cli/admin/sites/{lost,lost-tiered,sites}}.test.ts',
-    'broker/replication/{compacted-copy,copied-tables,replication}.test.ts',
-    'cli/{admin/{dead-letters/commands,users/take-over},young-heap}.test.ts',
-    'migrate/files.test.ts',
-    'client/{consumer/sql-filter,transactions/{half-retries,transaction-producer}}.test.ts',
-    'client/{consumer/{ordered,pop-consumer,lite-consumer},producer/requests}.test.ts',
-    'controller/relay.test.ts',
-    'manifest/{kinds/every-field,objects/components}.test.ts',
-    'operator/admin/replicated-access.test.ts',
-    'operator/brokerset/scaling/{delivery-model,readers,returning-groups}.test.ts',
-    'operator/brokerset/tiering/tiering.test.ts',
-    'operator/{cluster/security-steps,entitlement,revocation,site-changes,sites,tenants}.test.ts',
-    '{protocol,remoting}/fuzz.test.ts',
-    'proxy/{http/operations,limits,receiving/consumer-handlers,sending/producer-handlers}.test.ts',
-    'simulation/fleet/fleet.test.ts',
-    'simulation/life/{acting-master,models,two-sites,versions}.test.ts',
-    'simulation/scenarios/{*-and-crash,*failover,elected-master}.test.ts',
-    'store/{durability,long-run,appending/record-copier,checkpoint/write-behind}.test.ts',
-    'store/repair/{index-build,log-repair}.test.ts',
-    'test/{closed-*,internal-records,quotas,searches-and-lists,survey,without-server-user}.test.ts',
-    'test/browser/website.test.ts',
-    'test/integration/!(ali-ons|launcher|leftovers).test.ts',
-    'test/java/{moving/*,both-ways/rocksdb,both-ways/light-guard,rolling-update,tiered-storage}.test.ts',
-    'test/kubernetes/with-api-server/add-ons.test.ts',
-    'test/outside-programs/grpc-libraries.test.ts',
-    'test/packages/release.test.ts',
-    'test/sign-in/*.test.ts',
-    'test/site-{clients,routes}.test.ts',
-    'tools/shipped/shipped.test.ts',
-  ],
-  gate: [
-    'operator/site-changes.test.ts',
-    'test/browser/website.test.ts',
-    'test/integration/keycloak.test.ts',
-    'test/packages/release.test.ts',
-    'test/java/{moving/*,both-ways/rocksdb,both-ways/light-guard,rolling-update,tiered-storage}.test.ts',
-    // `make test-java` runs these.
-    'test/java/{checksums,dledger,log-folders,priorities,static-topics,verdicts-java-broker}.test.ts',
-    'test/java/{delays,promotion,verdicts}.test.ts',
-    'test/java/{exported-metrics,traces}.test.ts',
-    'test/grpc-clients/{canary/release,gateways,slow-consumer}.test.ts',
-    // `make test-kubernetes` runs these, except `add-ons`.
-    'test/kubernetes/campaigns/{fifty-clusters,generated-specs,large-cluster,ledger}.test.ts',
-    'test/kubernetes/{campaigns/reinstall,with-api-server/ways-out}.test.ts',
-    'test/kubernetes/campaigns/left-out-fields.test.ts',
-    'test/kubernetes/with-api-server/{add-ons,api-server,kubelet,prometheus,set-load}.test.ts',
-    'test/kubernetes/campaigns/{interrupted-upgrades,unreachable-brokers}.test.ts',
-    'test/kubernetes/with-api-server/{chart-install,crd-age,external,kubectl-plugin}.test.ts',
-    'test/kubernetes/with-api-server/{api-versions,nameserver-change,older-crds,replication-rules}.test.ts',
-    'test/kubernetes/with-api-server/brokerset-{pending,under-load}.test.ts',
-    'test/kubernetes/with-api-server/restore.test.ts',
-    'test/kubernetes/with-api-server/cluster-{alerts,changes,leaving-set,monitoring,renewal,turns}.test.ts',
-    'test/kubernetes/with-api-server/operator-{neighbours,outage,unlucky}.test.ts',
-    'test/kubernetes/with-api-server/team-limits.test.ts',
-    // `.ci/run` runs `upgrade` alone, in the quick form.
-    'test/kubernetes/with-nodes/!(backup|charts|outside|replicated-group).test.ts',
-  ],
-  long: [],
-});
+/**
+ * The test files in some folders, up to the level of this run. A file without the suffix of a level
+ * has the level `usual`. A run that names paths gets their files of all levels.
+ */
+function filesIn(folders: readonly string[], usual: Form) {
+  const isRun = (level: Form): boolean => namesPaths || isAtLeast(level);
+  const endings = [...forms.filter(isRun).map((it) => `*.${it}`), ...(isRun(usual) ? ['*'] : [])];
+  return {
+    include: folders.flatMap((folder) => endings.map((ending) => `${folder}/${ending}.test.ts`)),
+    exclude: [
+      '**/node_modules/**',
+      ...forms.filter((it) => !isRun(it)).map((it) => `**/*.${it}.test.ts`),
+    ],
+  };
+}
 
 const common = {
-  exclude: ['dist/**', 'node_modules/**', '.gantry/**', ...leftOut],
   setupFiles: ['test/seeded.ts'],
   // Node runs the sources as they are, which is faster than through Vite. No test mocks a module.
   experimental: { viteModuleRunner: false, nodeLoader: false },
@@ -142,12 +60,12 @@ const inProcess = {
     '--external-memory-accounted-in-global-limit',
     '--initial-old-space-size=1024',
   ],
-  testTimeout: byForm({ quick: 120_000, gate: 300_000, long: 3_600_000 }),
+  testTimeout: byForm({ quick: 120_000, gate: 300_000, search: 3_600_000 }),
   hookTimeout: 120_000,
 };
 
 /** In the gate, simulations and their hooks get only the processor time that other tests leave. */
-const simulationTimeout = byForm({ quick: 120_000, gate: 3_600_000, long: 3_600_000 });
+const simulationTimeout = byForm({ quick: 120_000, gate: 3_600_000, search: 3_600_000 });
 
 const withProcesses = {
   ...common,
@@ -184,8 +102,7 @@ export default defineConfig({
         test: {
           ...inProcess,
           name: 'unit',
-          include: [`{${components},tools,bench}/**/*.test.ts`],
-          exclude: [...common.exclude, ...longClusters],
+          ...filesIn([`{${components},tools,bench}/**`], 'quick'),
         },
       },
       {
@@ -194,19 +111,19 @@ export default defineConfig({
           name: 'architecture',
           // The memory bound of fuzzed parsers is slow with much garbage, so it is freed as usual.
           execArgv: workerFlags,
-          include: [
-            'test/*.test.ts',
-            'test/{contract,outside-programs,shards,sign-in,soak,wire}/**/*.test.ts',
-          ],
-          exclude: [...common.exclude, ...longClusters],
+          ...filesIn(
+            ['test', 'test/{contract,outside-programs,servers,shards,sign-in,soak,wire}/**'],
+            'quick',
+          ),
         },
       },
       {
         test: {
           ...inProcess,
           name: 'simulation',
-          // With coverage they take more than twice as long, and add little to it.
-          include: hasCoverage ? [] : ['simulation/**/*.test.ts', ...longClusters],
+          ...filesIn(['simulation/**'], 'quick'),
+          ...(!namesPaths &&
+            !isAtLeast('gate') && { exclude: ['simulation/scenarios/**', '**/*.gate.test.ts'] }),
           testTimeout: simulationTimeout,
           hookTimeout: simulationTimeout,
         },
@@ -215,7 +132,7 @@ export default defineConfig({
         test: {
           ...withProcesses,
           name: 'integration',
-          include: ['test/integration/**/*.test.ts'],
+          ...filesIn(['test/integration/**'], 'gate'),
           testTimeout: 120_000,
           hookTimeout: 120_000,
         },
@@ -225,10 +142,10 @@ export default defineConfig({
           ...withProcesses,
           name: 'java',
           env,
-          include: ['test/{java,clients,grpc-clients,chaos}/**/*.test.ts'],
-          // These tests mostly wait for timers. The long forms measure outages, so they run alone.
+          ...filesIn(['test/{java,clients,grpc-clients,chaos}/**'], 'release'),
+          // These tests mostly wait for timers. The search measures outages, so there they run alone.
           maxConcurrency: 100,
-          maxWorkers: byForm({ quick: 4, gate: 4, long: 1 }),
+          maxWorkers: byForm({ quick: 4, gate: 4, search: 1 }),
           testTimeout: 300_000,
           hookTimeout: 300_000,
         },
@@ -239,7 +156,7 @@ export default defineConfig({
           ...withProcesses,
           name: 'browser',
           env,
-          include: ['test/browser/**/*.test.ts'],
+          ...filesIn(['test/browser/**'], 'release'),
           fileParallelism: false,
           testTimeout: 300_000,
           hookTimeout: 300_000,
@@ -250,7 +167,7 @@ export default defineConfig({
         test: {
           ...withProcesses,
           name: 'packages',
-          include: ['test/packages/**/*.test.ts'],
+          ...filesIn(['test/packages/**'], 'release'),
           fileParallelism: false,
           testTimeout: 120_000,
           hookTimeout: 600_000,
@@ -260,8 +177,8 @@ export default defineConfig({
         test: {
           ...onKubernetes,
           name: 'kubernetes-api',
-          include: ['test/kubernetes/{with-api-server,campaigns}/**/*.test.ts'],
-          maxWorkers: byForm({ quick: 3, gate: 3, long: 2 }),
+          ...filesIn(['test/kubernetes/{with-api-server,campaigns}/**'], 'release'),
+          maxWorkers: byForm({ quick: 3, gate: 3, search: 2 }),
           // Longer than `until` waits on an overloaded machine, because its error says more.
           testTimeout: 400_000,
           hookTimeout: 400_000,
@@ -272,7 +189,7 @@ export default defineConfig({
         test: {
           ...onKubernetes,
           name: 'gitops',
-          include: ['test/gitops/**/*.test.ts'],
+          ...filesIn(['test/gitops/**'], 'release'),
           testTimeout: 120_000,
           hookTimeout: 120_000,
         },
@@ -282,7 +199,7 @@ export default defineConfig({
           ...onKubernetes,
           name: 'kubernetes-nodes',
           env,
-          include: ['test/kubernetes/with-nodes/**/*.test.ts'],
+          ...filesIn(['test/kubernetes/with-nodes/**'], 'release'),
           fileParallelism: false,
           testTimeout: 600_000,
           hookTimeout: 600_000,

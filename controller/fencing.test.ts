@@ -9,7 +9,7 @@ import { chooseSafely, commandFor, isFencing } from './election-rules.ts';
 import { type Heartbeat, heartbeatOf } from './live-brokers.ts';
 
 const CONFIRMED = 100;
-const numRuns = byForm({ quick: 1000, gate: 3000, long: 300_000 });
+const numRuns = byForm({ quick: 1000, gate: 3000, search: 300_000 });
 
 /** The term of broker 1 has ended. */
 function groupOf(size: number, hasServed = true): BrokerGroup {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { Prng } from '../simulation/core/prng.ts';
 import { replay, slices } from '../simulation/seeds.ts';
 import { type Defect, RaftGroup } from '../test/fakes/raft-group.ts';
-import { firstSeed, isLong } from '../test/form.ts';
+import { firstSeed, isSearch } from '../test/form.ts';
 
 const STEPS = 1500;
 
@@ -21,7 +21,7 @@ function live(seed: number, defect?: Defect): RaftGroup {
   return group;
 }
 
-test.each(slices({ quick: 300, gate: 300, long: 20_000 }, 1000))(
+test.each(slices({ quick: 300, gate: 300, search: 20_000 }, 1000))(
   'groups keep the promises of Raft, seeds %s',
   (_, all) => {
     const seen = new Map<string, number>();
@@ -46,7 +46,7 @@ test.each<[Defect, number, RegExp]>([
   ['answers before it saves', 2028, /applies|both lead|agree|one leader/],
   ['reads without asking', 104, /answers a read/],
 ])('a node that %s is found', (defect, known, expected) => {
-  const first = isLong ? firstSeed : known;
+  const first = isSearch ? firstSeed : known;
   const found = Array.from({ length: 50_000 }, (_, index) => first + index).some((seed) => {
     try {
       live(seed, defect);

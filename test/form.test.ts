@@ -4,15 +4,14 @@ import { formOf, ownPart } from './form.ts';
 test.each([
   [{}, 'quick'],
   [{ GANTRY_FORM: 'gate' }, 'gate'],
-  [{ GANTRY_FORM: 'long' }, 'long'],
-  [{ GANTRY_CAMPAIGN: 'long' }, 'long'],
-  [{ GANTRY_COMPARE: 'long' }, 'long'],
+  [{ GANTRY_FORM: 'release' }, 'release'],
+  [{ GANTRY_FORM: 'search' }, 'search'],
 ])('%o chooses the form %s', (env, form) => {
   expect(formOf(env)).toBe(form);
 });
 
 test('a misspelt form is refused, so that it does not run the quick one', () => {
-  expect(() => formOf({ GANTRY_FORM: 'lang' })).toThrow('not quick, gate, long');
+  expect(() => formOf({ GANTRY_FORM: 'lang' })).toThrow('not quick, gate, release, search');
 });
 
 test.each([1, 2, 3, 7, 12])('%d parts together have each item once', (count) => {

@@ -1,19 +1,24 @@
 /**
- * The same tests run in three forms, chosen by GANTRY_FORM:
+ * The same tests run at four levels, chosen by GANTRY_FORM. Each level has the files of those before it.
  *
  * - `quick`, the default, is for work on the code: `make test`.
  * - `gate` is what a change must pass: `make check`.
- * - `long` searches for hours, with other seeds for each commit: `make test-long`.
+ * - `release` is what a release must pass, with all fixed rows: `make test-release`.
+ * - `search` has many seeds, repeats and long durations: `make search`.
  */
-const forms = ['quick', 'gate', 'long'] as const;
+export const forms = ['quick', 'gate', 'release', 'search'] as const;
 
 export type Form = (typeof forms)[number];
 
-/** One value for each form. */
-export type ByForm<T> = Readonly<Record<Form, T>>;
+/** One value for each level. Without a value of its own, `release` has that of `gate`. */
+export interface ByForm<T> {
+  readonly quick: T;
+  readonly gate: T;
+  readonly release?: T;
+  readonly search: T;
+}
 
 export function formOf(env: NodeJS.ProcessEnv): Form {
-  if (env['GANTRY_CAMPAIGN'] === 'long' || env['GANTRY_COMPARE'] === 'long') return 'long';
   const wanted = env['GANTRY_FORM'] ?? 'quick';
   const found = forms.find((one) => one === wanted);
   if (found !== undefined) return found;
@@ -21,13 +26,14 @@ export function formOf(env: NodeJS.ProcessEnv): Form {
 }
 
 export const form: Form = formOf(process.env);
-export const isLong: boolean = form === 'long';
+export const isAtLeast = (level: Form): boolean => forms.indexOf(form) >= forms.indexOf(level);
+export const isSearch: boolean = form === 'search';
 
-export const byForm = <T>(values: ByForm<T>): T => values[form];
+export const byForm = <T>(values: ByForm<T>): T => ({ release: values.gate, ...values })[form];
 
 /** How often a property runs, if the gate runs it `gate` times. */
 export const runsOf = (gate: number): number =>
-  byForm({ quick: Math.ceil(gate / 4), gate, long: 10 * gate });
+  byForm({ quick: Math.ceil(gate / 4), gate, search: 10 * gate });
 
 /**
  * Some files take longer than a shard of the long form may. They run several times, with

@@ -8,7 +8,7 @@ import { requireParser } from './fuzz/targets.ts';
 
 type Input = string | ((sample: Buffer) => Buffer | string);
 
-const MANY = byForm({ quick: 1000, gate: 200_000, long: 1_000_000 });
+const MANY = byForm({ quick: 1000, gate: 200_000, search: 1_000_000 });
 const DEEP = '['.repeat(10_000) + ']'.repeat(10_000);
 const DEEP_KEYS = `${'{'.repeat(40)}a${'}'.repeat(40)}`;
 const DEEP_BLOCKS = `a:\n ${'- '.repeat(8000)}b\nc: d`;

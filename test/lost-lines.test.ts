@@ -66,7 +66,7 @@ test('a damaged file that asks for protection gives it, or is refused', async ()
   });
   await fc.assert(property, {
     seed: firstSeed,
-    numRuns: byForm({ quick: 500, gate: 3000, long: 30_000 }),
+    numRuns: byForm({ quick: 500, gate: 3000, search: 30_000 }),
   });
   expect(outcomes).toEqual(new Set(['protected', 'refused']));
 });

@@ -74,7 +74,7 @@ async function consumeAll({ ask, runtime }: BrokerWorld): Promise<string[]> {
   return bodies;
 }
 
-test.each(seeds({ quick: 3, gate: 10, long: 200 }))(
+test.each(seeds({ quick: 3, gate: 10, search: 200 }))(
   'a copy under load has all that was acknowledged before, seed %i',
   async (seed) => {
     const load = new Load();

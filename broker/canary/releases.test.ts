@@ -6,7 +6,7 @@ import { Simulation } from '../../simulation/mod.ts';
 import { byForm, firstSeed } from '../../test/form.ts';
 
 const seeds = Array.from(
-  { length: byForm({ quick: 1, gate: 6, long: 300 }) },
+  { length: byForm({ quick: 1, gate: 6, search: 300 }) },
   (_, at) => firstSeed + at,
 );
 

@@ -137,7 +137,7 @@ test.each<[string, Partial<Case>]>([
 );
 
 test('no changed bit in a level makes a message lost, early or late', async () => {
-  const numRuns = byForm({ quick: 2, gate: 25, long: 250 });
+  const numRuns = byForm({ quick: 2, gate: 25, search: 250 });
   await fc.assert(fc.property(anyCase, check), { numRuns });
 });
 

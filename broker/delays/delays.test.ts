@@ -113,7 +113,7 @@ test('a changed byte in the queue of a level makes no message early or late', as
       expect((await records(world)).map((record) => String(record.body))).toEqual(['a', 'b']);
     }),
   );
-  const numRuns = byForm({ quick: 2, gate: 8, long: 150 });
+  const numRuns = byForm({ quick: 2, gate: 8, search: 150 });
   await fc.assert(property, { numRuns, examples: [[[12, 7]], [[13, 0]]] });
 });
 

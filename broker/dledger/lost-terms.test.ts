@@ -41,8 +41,8 @@ const situations = Object.keys(DAMAGES).flatMap((damage) =>
     .filter(([third]) => third !== 'with a new disk' || hasSecondCopy(damage))
     .map(([third, awayMs]) => ({ damage, third, awayMs })),
 );
-const cases = Array.from({ length: byForm({ quick: 1, gate: 2, long: 10 }) }).flatMap((_, index) =>
-  situations.map((situation) => ({ ...situation, seed: firstSeed + index })),
+const cases = Array.from({ length: byForm({ quick: 1, gate: 2, search: 10 }) }).flatMap(
+  (_, index) => situations.map((situation) => ({ ...situation, seed: firstSeed + index })),
 );
 
 /** The broker `damaged` leads the second term, which begins at `start`. Its predecessor is down. */

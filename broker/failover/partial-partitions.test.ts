@@ -6,7 +6,7 @@ import { Group } from '../../test/fakes/group-world.ts';
 import { byForm, firstSeed } from '../../test/form.ts';
 
 const SERVE_MS = 12_000;
-const length = byForm({ quick: 2, gate: 6, long: 60 });
+const length = byForm({ quick: 2, gate: 6, search: 60 });
 const seeds = Array.from({ length }, (_, index) => firstSeed + index);
 
 test.each(seeds)('a majority serves, whatever other links fail: seed %i', async (seed) => {

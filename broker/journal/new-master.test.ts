@@ -32,7 +32,7 @@ const all = WAYS.flatMap((way) =>
 );
 const drawn = await fc.sample(fc.constantFrom(...all), { numRuns: 1, seed: firstSeed });
 
-test.each(byForm({ quick: known.slice(0, 1), gate: [...known, ...drawn], long: all }))(
+test.each(byForm({ quick: known.slice(0, 1), gate: [...known, ...drawn], search: all }))(
   'a new master (%s) has the other changes if %s is %s, and its copy is %s',
   async (way, damaged, damage, copy) => {
     const group = await groupOf(way, 2);

@@ -1,4 +1,4 @@
-/** The rule for a promotion, with many more steps than `promotions.test.ts` can make on whole brokers. */
+/** The rule for a promotion, with many more steps than `promotions.gate.test.ts` can make on whole brokers. */
 import { expect, test } from 'vitest';
 import { CLIENT_ID } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';

@@ -89,6 +89,6 @@ test('pops, acknowledgements, changes and restarts follow the model', { timeout:
         await expect(model.wait()).resolves.toBeUndefined();
       }),
     ),
-    { numRuns: byForm({ quick: 4, gate: 10, long: 100 }) },
+    { numRuns: byForm({ quick: 4, gate: 10, search: 100 }) },
   ),
 );

@@ -75,7 +75,7 @@ const journeys = fc.record({
   first: fc.constantFrom<Record<string, string>>({}, { DELAY: '1' }, { TIMER_DELAY_SEC: '1' }),
   path: fc.array(fc.constantFrom(...Object.values(stages)), { minLength: 2, maxLength: 4 }),
 });
-const numRuns = byForm({ quick: 3, gate: 15, long: 100 });
+const numRuns = byForm({ quick: 3, gate: 15, search: 100 });
 
 test('an accepted message keeps all its properties in every stage', async () => {
   const check = fc.property(journeys, ({ eachBytes, first, path }) =>

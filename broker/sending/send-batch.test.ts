@@ -84,7 +84,7 @@ test('a batch is stored completely or not at all, wherever the disk becomes full
         expect(partly, `${stored} of ${alone.length} and ${items.length}`).toBe(false);
       },
     ),
-    { numRuns: byForm({ quick: 15, gate: 30, long: 200 }) },
+    { numRuns: byForm({ quick: 15, gate: 30, search: 200 }) },
   );
 });
 

@@ -12,7 +12,7 @@ import { uploadFile } from './file-upload.ts';
 import { History } from './history.ts';
 import { BlockFile, RecordSorter, viewed } from './record-sorter.ts';
 
-const numRuns = byForm({ quick: 6, gate: 20, long: 2000 });
+const numRuns = byForm({ quick: 6, gate: 20, search: 2000 });
 const HOST = { address: Buffer.alloc(4), port: 0 };
 
 function recordOf(place: Record<'logOffset' | 'queueId' | 'queueOffset', number>, bytes: number) {

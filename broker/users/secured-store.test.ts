@@ -104,7 +104,7 @@ class MixedGroup extends Cluster {
 }
 
 const LIVES = modeNames.flatMap((mode) =>
-  seeds({ quick: 1, gate: 3, long: 100 }).map((seed) => [mode, seed] as const),
+  seeds({ quick: 1, gate: 3, search: 100 }).map((seed) => [mode, seed] as const),
 );
 
 test.each(LIVES)(

@@ -152,7 +152,7 @@ test('whatever the count, each group of the backups is restored unless it is ret
         expect(shown()).toEqual(before);
       },
     ),
-    { numRuns: byForm({ quick: 8, gate: 15, long: 300 }) },
+    { numRuns: byForm({ quick: 8, gate: 15, search: 300 }) },
   ));
 
 const TWO_SETS = ['main-0', 'main-1', 'logs-0', 'logs-1'].flatMap((it) => backupsOf(`shop-${it}`));

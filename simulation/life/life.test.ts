@@ -7,7 +7,7 @@ import { seedsARound } from './plan.ts';
 import { SITE_FAULTS } from './site-plan.ts';
 
 describe.each(modeNames)('%s', (mode) => {
-  const seeds = { quick: mode === 'controllers' ? 1 : 0, gate: seedsARound(mode), long: 5000 };
+  const seeds = { quick: mode === 'controllers' ? 1 : 0, gate: seedsARound(mode), search: 5000 };
 
   test.each(slices(seeds, 20))(
     'seeds %s: all that was acknowledged holds for life',
@@ -31,7 +31,7 @@ describe.each(modeNames)('%s', (mode) => {
   });
 });
 
-test.each(slices({ quick: 0, gate: SITE_FAULTS.length, long: 5000 }, 11))(
+test.each(slices({ quick: 0, gate: SITE_FAULTS.length, search: 5000 }, 11))(
   'two sites, seeds %s: only a promotion loses something, and the former primary keeps that',
   async (_, slice) => {
     for (const seed of slice) {

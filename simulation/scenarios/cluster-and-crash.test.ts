@@ -20,7 +20,7 @@ function complaint(seed: number, { broken, lines }: ClusterOutcome): string {
   return [...broken.slice(0, 5), replay(seed), ...lines.slice(-30)].join('\n');
 }
 
-test.each(slices({ quick: 3, gate: 5, long: 500 }, 5))(
+test.each(slices({ quick: 3, gate: 5, search: 500 }, 5))(
   'seeds %s: whatever happened to four servers, each serves again and nothing is lost',
   async (_, slice) => {
     const complaints: string[] = [];

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { replay, seeds, slices } from '../seeds.ts';
 import { live } from './elected-master.ts';
 
-const SEEDS = { quick: 8, gate: 20, long: 3000 };
+const SEEDS = { quick: 8, gate: 20, search: 3000 };
 /** So many seeds reach every state. */
 const COVERING_SEEDS = 40;
 /** States that are worth a search: each must be reached, or the search proves little. */

@@ -106,7 +106,7 @@ async function lostAfter(seed: number, copies: number): Promise<Outcome> {
   };
 }
 
-test.each(slices({ quick: 1, gate: 2, long: 100 }, 5))(
+test.each(slices({ quick: 1, gate: 2, search: 100 }, 5))(
   'seeds %s: a slave has what its master acknowledged',
   async (_, slice) => {
     const complaints: string[] = [];
@@ -128,7 +128,7 @@ test('the checker can tell: a master that does not wait loses messages with its 
   expect(broken).not.toEqual([]);
 });
 
-test.each(slices({ quick: 2, gate: 2, long: 100 }, 10))(
+test.each(slices({ quick: 2, gate: 2, search: 100 }, 10))(
   'seeds %s: a former master comes back as a slave, without what its successor does not have',
   async (_, slice) => {
     const complaints: string[] = [];

@@ -121,7 +121,7 @@ async function live(seed: number) {
 
 test('no log has a message that was refused as not stored', async () => {
   const reached = new Set<string>();
-  for (const seed of seeds({ quick: 8, gate: 12, long: 200 })) {
+  for (const seed of seeds({ quick: 8, gate: 12, search: 200 })) {
     const { refusals, stored } = await live(seed);
     const wrong = refusals.filter(
       ({ name, fate }) => fate !== 'unknown' && (fate !== 'notStored' || stored.has(name)),

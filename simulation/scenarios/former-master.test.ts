@@ -118,7 +118,7 @@ function inQueueOrder(a: string, b: string): number {
   return Number(queueA) - Number(queueB) || Number(offsetA) - Number(offsetB);
 }
 
-test.each(seeds({ quick: 6, gate: 30, long: 1000 }))(
+test.each(seeds({ quick: 6, gate: 30, search: 1000 }))(
   'seed %i: a former master cuts its log at any record; queues and index follow, and it goes on',
   async (seed) => {
     const master = new Master(seed);

@@ -10,7 +10,7 @@ import { proxyProgram } from '../clusters/servers.ts';
 import { injectFaultsEverywhere } from '../faults/fault-injector.ts';
 import { replay, seeds } from '../seeds.ts';
 
-const SEEDS = seeds({ quick: 1, gate: 2, long: 50 });
+const SEEDS = seeds({ quick: 1, gate: 2, search: 50 });
 const settings = ['mappedFileSizeTimerLog=52000', 'cleanFileForciblyEnable=false'];
 
 async function createTopic({ simulation }: ElectedGroup): Promise<void> {

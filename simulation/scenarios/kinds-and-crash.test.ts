@@ -3,7 +3,7 @@ import { kinds } from '../clients/message-kinds.ts';
 import { replay, seeds } from '../seeds.ts';
 import { crash, failover, type Outcome } from './kinds-and-crash.ts';
 
-const SEEDS = seeds({ quick: 1, gate: 2, long: 100 });
+const SEEDS = seeds({ quick: 1, gate: 2, search: 100 });
 /** How often each kind of message must occur. */
 const TIMES_MIN = 2.5 * SEEDS.length;
 

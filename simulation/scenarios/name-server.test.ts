@@ -57,7 +57,7 @@ async function run(seed: number): Promise<{ lost: string[]; written: number }> {
   return { lost, written: acknowledged.size };
 }
 
-test.each(slices({ quick: 10, gate: 40, long: 1000 }, 40))(
+test.each(slices({ quick: 10, gate: 40, search: 1000 }, 40))(
   'seeds %s: a key that a name server has taken survives power cuts',
   async (_, slice) => {
     const failures: string[] = [];

@@ -2,7 +2,7 @@
  * Defects planted in a broker group, to show that each of its rules can fail: a search that could not
  * find them would prove nothing.
  */
-import { firstSeed, isLong } from '../../test/form.ts';
+import { firstSeed, isSearch } from '../../test/form.ts';
 import { live } from './elected-master.ts';
 
 export interface Defect {
@@ -16,8 +16,8 @@ export interface Defect {
 }
 
 /** Changes elsewhere may move a defect to a later seed. */
-const ATTEMPTS = isLong ? 1000 : 30;
-export const SEARCH_MS_MAX = isLong ? ATTEMPTS * 10_000 : 3_600_000;
+const ATTEMPTS = isSearch ? 1000 : 30;
+export const SEARCH_MS_MAX = isSearch ? ATTEMPTS * 10_000 : 3_600_000;
 
 /** The broken rules of all seeds up to the one that finds the defect. */
 export async function brokenBy(
@@ -25,7 +25,7 @@ export async function brokenBy(
   attempts = ATTEMPTS,
 ): Promise<string> {
   using _ = plant();
-  const first = isLong ? firstSeed : known;
+  const first = isSearch ? firstSeed : known;
   const broken: string[] = [];
   for (let seed = first; seed < first + attempts; seed++) {
     broken.push(...(await live(seed)).broken);

@@ -45,7 +45,7 @@ test.each([
 ])('the promises of POP hold through %s', async (_, live) => {
   const complaints: string[] = [];
   let retries = 0;
-  for (const seed of seeds({ quick: 1, gate: 2, long: 50 })) {
+  for (const seed of seeds({ quick: 1, gate: 2, search: 50 })) {
     const consumers = new PopConsumers();
     const simulation = await live(seed, consumers);
     const count = consumers.sent.length + 100;

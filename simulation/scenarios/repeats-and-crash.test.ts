@@ -4,7 +4,7 @@ import { replay, seeds, slices } from '../seeds.ts';
 import { live } from './elected-master.ts';
 import { repeatsAndCrash } from './repeats-and-crash.ts';
 
-const SEEDS = seeds({ quick: 4, gate: 6, long: 300 });
+const SEEDS = seeds({ quick: 4, gate: 6, search: 300 });
 
 test.each([
   ['kill', 'ASYNC_FLUSH'],
@@ -36,7 +36,7 @@ test('the checker can tell: where nobody asks for once, messages are there sever
   expect(broken.join('\n')).toMatch(/acknowledged, is there \d times/);
 });
 
-test.each(slices({ quick: 2, gate: 5, long: 300 }, 10))(
+test.each(slices({ quick: 2, gate: 5, search: 300 }, 10))(
   'seeds %s: whichever master takes a message that is sent again, it is there once',
   async (_, slice) => {
     const complaints: string[] = [];

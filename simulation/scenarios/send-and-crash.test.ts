@@ -33,7 +33,7 @@ function complaint(seed: number, { broken, lines }: Outcome): string {
   return [...broken.slice(0, 5), replay(seed), ...lines.slice(-30)].join('\n');
 }
 
-test.each(slices({ quick: 10, gate: 25, long: 3000 }, 25))(
+test.each(slices({ quick: 10, gate: 25, search: 3000 }, 25))(
   'seeds %s: no acknowledged sync-flushed message is lost, whatever happens to the machine',
   async (_, slice) => {
     const { complaints, acknowledged, seen } = await judge(slice, durable);
@@ -43,7 +43,7 @@ test.each(slices({ quick: 10, gate: 25, long: 3000 }, 25))(
   },
 );
 
-test.each(slices({ quick: 5, gate: 25, long: 500 }, 25))(
+test.each(slices({ quick: 5, gate: 25, search: 500 }, 25))(
   'seeds %s: an async-flushed message survives the death of the process',
   async (_, slice) => {
     const { complaints, acknowledged } = await judge(slice, processDies);
@@ -61,7 +61,7 @@ test('every kind of trouble is met', async () => {
 });
 
 test('one seed, one history', async () => {
-  for (const seed of seeds({ quick: 1, gate: 3, long: 3 }).slice(0, 3)) {
+  for (const seed of seeds({ quick: 1, gate: 3, search: 3 }).slice(0, 3)) {
     const first = await sendAndCrash({ ...durable, seed });
     const second = await sendAndCrash({ ...durable, seed });
     expect(second.fingerprint).toBe(first.fingerprint);

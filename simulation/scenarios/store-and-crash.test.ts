@@ -26,7 +26,7 @@ function complaint(seed: number, { broken, lines }: StoreOutcome): string {
   return [...broken.slice(0, 5), replay(seed), ...lines.slice(-30)].join('\n');
 }
 
-test.each(slices({ quick: 10, gate: 50, long: 2000 }, 25))(
+test.each(slices({ quick: 10, gate: 50, search: 2000 }, 25))(
   'seeds %s: what a store confirmed after a sync is there at every later start',
   async (_, slice) => {
     const { complaints, confirmed, starts } = await judge(slice, durable);
@@ -36,7 +36,7 @@ test.each(slices({ quick: 10, gate: 50, long: 2000 }, 25))(
   },
 );
 
-test.each(slices({ quick: 10, gate: 50, long: 2000 }, 25))(
+test.each(slices({ quick: 10, gate: 50, search: 2000 }, 25))(
   'seeds %s: what a store confirmed is there although syncs failed before',
   async (_, slice) => {
     const plan = { ...durable, always: failing };
@@ -47,7 +47,7 @@ test.each(slices({ quick: 10, gate: 50, long: 2000 }, 25))(
   },
 );
 
-test.each(slices({ quick: 5, gate: 25, long: 1000 }, 25))(
+test.each(slices({ quick: 5, gate: 25, search: 1000 }, 25))(
   'seeds %s: what a store confirmed after a write survives the process',
   async (_, slice) => {
     const { complaints, confirmed } = await judge(slice, processDies);
@@ -57,7 +57,7 @@ test.each(slices({ quick: 5, gate: 25, long: 1000 }, 25))(
 );
 
 test('one seed, one history', async () => {
-  for (const seed of seeds({ quick: 1, gate: 3, long: 3 }).slice(0, 3)) {
+  for (const seed of seeds({ quick: 1, gate: 3, search: 3 }).slice(0, 3)) {
     const first = await storeAndCrash({ ...durable, seed });
     const second = await storeAndCrash({ ...durable, seed });
     expect(second.fingerprint).toBe(first.fingerprint);

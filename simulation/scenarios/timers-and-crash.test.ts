@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { replay, seeds } from '../seeds.ts';
 import { timersAndCrash } from './timers-and-crash.ts';
 
-const SEEDS = seeds({ quick: 2, gate: 6, long: 100 });
+const SEEDS = seeds({ quick: 2, gate: 6, search: 100 });
 
 test.each([
   ['kill', 'ASYNC_FLUSH'],

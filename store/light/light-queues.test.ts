@@ -112,7 +112,7 @@ async function filled(): Promise<LightStore> {
   return driven;
 }
 
-test.each(seeds({ quick: 1, gate: 4, long: 500 }))(
+test.each(seeds({ quick: 1, gate: 4, search: 500 }))(
   'the light queues are what the confirmed log says, through crashes, cuts and cleaning (seed %d)',
   async (seed) => {
     const driven = new LightStore(seed);

@@ -3,7 +3,7 @@ import { Simulation } from '../../simulation/mod.ts';
 import { seeds } from '../../simulation/seeds.ts';
 import { NameIndex, NO_NUMBER } from './name-index.ts';
 
-test.each(seeds({ quick: 2, gate: 4, long: 100 }))(
+test.each(seeds({ quick: 2, gate: 4, search: 100 }))(
   'an index knows the same names as a map, also when it is built again from its pages (seed %d)',
   (seed) => {
     const { random } = new Simulation(seed).host('host').boot();

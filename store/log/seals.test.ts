@@ -55,7 +55,7 @@ test.each([0, 48])('any changed byte is noticed, with a header of %d bytes', asy
       });
     expect([...bytes.keys()].filter(isMissed)).toEqual([]);
   });
-  await fc.assert(property, { numRuns: byForm({ quick: 15, gate: 60, long: 5000 }) });
+  await fc.assert(property, { numRuns: byForm({ quick: 15, gate: 60, search: 5000 }) });
 });
 
 test('a record whose end was unreadable and has been overwritten is noticed', async () => {
@@ -66,7 +66,7 @@ test('a record whose end was unreadable and has been overwritten is noticed', as
       isIntact(Buffer.from(bytes).fill(LOST_BYTE, from), driven.output.logOffset);
     expect([...bytes.keys()].filter(isMissed)).toEqual([]);
   });
-  await fc.assert(property, { numRuns: byForm({ quick: 15, gate: 60, long: 1000 }) });
+  await fc.assert(property, { numRuns: byForm({ quick: 15, gate: 60, search: 1000 }) });
 });
 
 test('a record of any size ends with the checksum that RocketMQ expects', async () => {

@@ -78,7 +78,7 @@ test('queues and index have exactly the messages of the log, after cuts and cras
     { passMs: 80 },
     { cut: 0 },
   ] as const;
-  const numRuns = byForm({ quick: 8, gate: 60, long: 1500 });
+  const numRuns = byForm({ quick: 8, gate: 60, search: 1500 });
   await fc.assert(property, { numRuns, examples: [[[...interrupted], 1_879_048_062]] });
 });
 

@@ -5,7 +5,7 @@
 import { randomInt } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { isLong } from '../form.ts';
+import { isSearch } from '../form.ts';
 import { Scratch } from '../processes/scratch.ts';
 import { Ledger } from './ledger.ts';
 import { killAll, Member } from './member.ts';
@@ -13,8 +13,8 @@ import { loopback, Namespaces, type Network } from './network.ts';
 
 const BROKERS = ['n0', 'n1', 'n2', 'n3', 'n4'];
 const HOSTS = ['names', 'client', 'group', ...BROKERS];
-const STRIKES = isLong ? Number(process.env['GANTRY_STRIKES'] ?? 10) : 1;
-const RATE = isLong ? 2000 : 100;
+const STRIKES = isSearch ? Number(process.env['GANTRY_STRIKES'] ?? 10) : 1;
+const RATE = isSearch ? 2000 : 100;
 /** Longer than a client waits for an answer, and than an election takes. */
 const FAULT_MS = 5000;
 const REST_MS = 1000;
@@ -156,7 +156,7 @@ test(
   'a DLedger group of five loses nothing that it has acknowledged',
   async () => {
     using scratch = new Scratch();
-    using network = isLong ? new Namespaces(HOSTS) : loopback(HOSTS, '127.77.12');
+    using network = isSearch ? new Namespaces(HOSTS) : loopback(HOSTS, '127.77.12');
     await using stack = new AsyncDisposableStack();
     const [names, ...brokers] = membersOf(network, scratch.path);
     for (const member of [names, ...brokers]) stack.use(member).start();
@@ -165,7 +165,7 @@ test(
     const ledger = stack.use(new Ledger({ network, nameServer }, scratch.path, RATE));
     await ledger.resumed();
     const outages = new Map(
-      (isLong ? faults : [fixedKill]).map((fault) => [fault, [] as number[]]),
+      (isSearch ? faults : [fixedKill]).map((fault) => [fault, [] as number[]]),
     );
     for (let round = 0; round < STRIKES; round++) {
       for (const [fault, ofFault] of outages) {

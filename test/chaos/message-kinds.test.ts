@@ -6,13 +6,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { MessageKinds, OUTCOME_MS, SHORT_WAITS } from '../../simulation/clients/message-kinds.ts';
-import { isLong } from '../form.ts';
+import { isSearch } from '../form.ts';
 import { startBroker } from '../processes/gantry.ts';
 import { Scratch } from '../processes/scratch.ts';
 import { Cluster, HOSTS } from './cluster.ts';
 import { loopback } from './network.ts';
 
-const KILLS = isLong ? Number(process.env['GANTRY_KILLS'] ?? 100) : 5;
+const KILLS = isSearch ? Number(process.env['GANTRY_KILLS'] ?? 100) : 5;
 const PAUSE_MS = 1000;
 const LOAD = { senders: 16, pauseMs: 20 };
 const LIMIT_MS = KILLS * 20_000 + 120_000;

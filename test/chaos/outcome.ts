@@ -1,5 +1,5 @@
 /** What all clients of a cluster have seen, and what they are promised. */
-import { isLong } from '../form.ts';
+import { isSearch } from '../form.ts';
 import type { Cluster } from './cluster.ts';
 import type { Account, Balance } from './ledger.ts';
 import type { Findings, Models } from './models.ts';
@@ -16,7 +16,7 @@ export const promised = {
   disordered: 0,
   skipped: 0,
   undone: 0,
-  ...(isLong && { rewound: 0 }),
+  ...(isSearch && { rewound: 0 }),
 };
 
 /** Ends the clients. Prints the servers' logs if a promise is broken. */

@@ -1,10 +1,10 @@
 /** A broker that has just become a group of three keeps all it acknowledged when its master fails. */
 import { afterAll, expect, test } from 'vitest';
-import { isLong } from '../form.ts';
+import { isSearch } from '../form.ts';
 import { type Outcome, promised } from './outcome.ts';
 import { type Upgrade, upgrade } from './upgrade.ts';
 
-const UPGRADES = isLong ? Number(process.env['GANTRY_UPGRADES'] ?? 50) : 1;
+const UPGRADES = isSearch ? Number(process.env['GANTRY_UPGRADES'] ?? 50) : 1;
 
 const strikes: Readonly<Record<string, Upgrade['strike']>> = {
   // It goes on as soon as it has a successor, with senders that still wait for it.

@@ -13,7 +13,7 @@ import { GrpcClient } from '../../simulation/clients/grpc-client.ts';
 import * as servers from '../../simulation/clusters/servers.ts';
 import type { Host, Main } from '../../simulation/host.ts';
 import { Simulation } from '../../simulation/mod.ts';
-import { isLong } from '../form.ts';
+import { isSearch } from '../form.ts';
 import { writeServerFiles } from './certificates.ts';
 
 export const ADMIN: Credentials = { accessKey: 'admin', secretKey: 'admin-password' };
@@ -238,7 +238,7 @@ export class ClosedCluster {
   async #start({
     all = [],
     brokers = [],
-    controllerCount = isLong ? 3 : 1,
+    controllerCount = isSearch ? 3 : 1,
     nameServer = [],
     proxy: ofProxy = [],
   }: ClosedOptions): Promise<void> {

@@ -1,9 +1,9 @@
 /**
  * Servers fail while unmodified clients send and receive: no acknowledged message may be lost, and
- * message groups keep their order. GANTRY_FORM=long repeats each fault in more languages.
+ * message groups keep their order. GANTRY_FORM=search repeats each fault in more languages.
  */
 import { expect, test, vi } from 'vitest';
-import { isLong } from '../form.ts';
+import { isSearch } from '../form.ts';
 import { Scratch } from '../processes/scratch.ts';
 import { Cluster } from './cluster.ts';
 import { Driver, LANGUAGES, type Language } from './driver.ts';
@@ -11,12 +11,12 @@ import { findOvertaken, Ledger, LOW_LOAD } from './ledger.ts';
 import { POLLING, Topic } from './topic.ts';
 
 const TYPES = ['NORMAL', 'FIFO'] as const;
-const ROUNDS = isLong ? Number(process.env['GANTRY_STRIKES'] ?? 3) : 1;
-const languages: readonly Language[] = isLong ? ['java', 'go', 'python', 'node'] : ['java'];
+const ROUNDS = isSearch ? Number(process.env['GANTRY_STRIKES'] ?? 3) : 1;
+const languages: readonly Language[] = isSearch ? ['java', 'go', 'python', 'node'] : ['java'];
 /** Their failovers take a minute. */
-const liteLanguages: readonly Language[] = isLong ? ['java'] : [];
+const liteLanguages: readonly Language[] = isSearch ? ['java'] : [];
 /** By default, a message that was on its way during a fault returns after a minute. */
-const proxyOptions = isLong
+const proxyOptions = isSearch
   ? {}
   : {
       defaultInvisibleTimeMills: 10_000,

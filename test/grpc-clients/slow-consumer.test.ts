@@ -1,12 +1,12 @@
 /**
  * A Java consumer holds many messages without acknowledging them: 100,000 with
- * GANTRY_FORM=long. None may be lost. The memory of proxy and broker is printed.
+ * GANTRY_FORM=search. None may be lost. The memory of proxy and broker is printed.
  */
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { Producer } from '../../client/mod.ts';
-import { isLong } from '../form.ts';
+import { isSearch } from '../form.ts';
 import { startBroker, startNameServer, startProxy } from '../processes/gantry.ts';
 import type { Running } from '../processes/running.ts';
 import { Scratch } from '../processes/scratch.ts';
@@ -19,10 +19,10 @@ const PROXY = '127.0.45.23:8081';
 const QUERY_CONSUMER_OFFSET = 14;
 const BATCH_COUNT = 1000;
 
-const COUNT = isLong ? 100_000 : 1000;
+const COUNT = isSearch ? 100_000 : 1000;
 /** A renewal that is late on a busy machine rightly lets its message come again. */
-const INVISIBLE_MS = isLong ? 60_000 : 20_000;
-const proxyOptions = isLong
+const INVISIBLE_MS = isSearch ? 60_000 : 20_000;
+const proxyOptions = isSearch
   ? {}
   : {
       defaultInvisibleTimeMills: INVISIBLE_MS,

@@ -1,7 +1,7 @@
 /** A new topic, a consumer group of the same name, and the clients that one driver has for them. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { vi } from 'vitest';
-import { isLong } from '../form.ts';
+import { isSearch } from '../form.ts';
 import { createTopic, pull } from '../java/pending.ts';
 import { Wire } from '../processes/wire.ts';
 import type { Delivery, Driver } from './driver.ts';
@@ -10,7 +10,7 @@ const GET_ROUTE = 105;
 const UPDATE_GROUP = 200;
 /** The shortest invisible time that a proxy accepts by default. */
 export const INVISIBLE_SECONDS = 10;
-export const POLLING = { timeout: isLong ? 400_000 : 150_000, interval: 100 };
+export const POLLING = { timeout: isSearch ? 400_000 : 150_000, interval: 100 };
 
 export interface TopicPlan {
   readonly type: 'NORMAL' | 'FIFO' | 'DELAY' | 'TRANSACTION' | 'PRIORITY' | 'LITE';

@@ -17,7 +17,7 @@ import {
   operations,
   SERVICE_PATH,
 } from '../../proxy/mod.ts';
-import { byForm, isLong } from '../form.ts';
+import { byForm, isSearch } from '../form.ts';
 import { jsonShapes, type Shape } from '../largest/json-shapes.ts';
 import { grpcShapes, httpShapes } from '../largest/proxy-shapes.ts';
 import {
@@ -34,14 +34,14 @@ import { type Call, frameOf } from '../processes/wire.ts';
 import { SERVED, type Served } from '../servers/usual-requests.ts';
 
 const NETWORK = '127.0.209';
-const NEW_ENTRIES = byForm({ quick: 40, gate: 40, long: 10_000 });
+const NEW_ENTRIES = byForm({ quick: 40, gate: 40, search: 10_000 });
 /** A read adds no entry, and one of the full tables takes long. */
-const READS = byForm({ quick: 40, gate: 40, long: 200 });
+const READS = byForm({ quick: 40, gate: 40, search: 200 });
 const CHANGES: ReadonlySet<string> = new Set(['create', 'update', 'delete']);
 /** Up to 200 MB. Encoding more would stop this process for longer than it waits for an answer. */
 const ENTRIES_AT_ONCE = 1000;
 const ANSWER_MS = 60_000;
-const TEST_MS = byForm({ quick: 300_000, gate: 300_000, long: 3_600_000 });
+const TEST_MS = byForm({ quick: 300_000, gate: 300_000, search: 3_600_000 });
 const ONEWAY = 2;
 const UNKNOWN_CODE = 9999;
 const TOO_LARGE = /^Cannot read the request: its (?:header|body) has/;
@@ -92,7 +92,7 @@ async function throwAt(host: string, port: number, bytes: Buffer): Promise<void>
   await new Promise((resolve) => socket.end(bytes).resume().on('close', resolve));
 }
 
-describe.each(isLong ? [false, true] : [false])('remoting, with users: %s', (isSecured) => {
+describe.each(isSearch ? [false, true] : [false])('remoting, with users: %s', (isSecured) => {
   test.for(['nameserver', 'controller', 'broker', 'proxy', 'dledger', 'container'] as const)(
     '%s',
     { timeout: TEST_MS },
@@ -129,7 +129,7 @@ test('registrations that arrive together, and keep their routes', {
     const answer = await wire.call({ ...call, fields: { ...call.fields, ...own } }, ANSWER_MS);
     expect(answer).toMatchObject({ code: 0 });
   };
-  await trial.send(served.name, isLong ? [...shapes, ...shapes] : shapes, register, 4);
+  await trial.send(served.name, isSearch ? [...shapes, ...shapes] : shapes, register, 4);
   expect(count).toBeGreaterThanOrEqual(8);
 });
 

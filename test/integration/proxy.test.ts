@@ -205,7 +205,7 @@ test('bad input gets the right code, again and again, and memory does not grow',
     options,
   });
   using client = dial(8081);
-  const rounds = byForm({ quick: 45, gate: 90, long: 1500 });
+  const rounds = byForm({ quick: 45, gate: 90, search: 1500 });
   const usedMiB: number[] = [];
   for (let round = 0; round < rounds; round++) {
     const codes = await Promise.all([

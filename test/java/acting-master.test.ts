@@ -18,7 +18,7 @@ const [QUERY_CONSUMER_OFFSET, UPDATE_CONSUMER_OFFSET] = [14, 15];
 const PATIENT = { timeout: 120_000, interval: 200 };
 const DELAY_MS = 5000;
 /** Only the long form has the machine to itself. */
-const SLOWEST_MS = byForm({ quick: Infinity, gate: Infinity, long: 3000 });
+const SLOWEST_MS = byForm({ quick: Infinity, gate: Infinity, search: 3000 });
 
 /** The keys of RocketMQ's files for this layout, and earlier checks of transactions. */
 const SETTINGS = {
@@ -48,7 +48,7 @@ const nameServers = {
 const kinds = byForm<(keyof typeof nameServers)[]>({
   quick: ['java'],
   gate: ['java'],
-  long: ['java', 'gantry'],
+  search: ['java', 'gantry'],
 });
 
 test.each(kinds)(
@@ -110,7 +110,7 @@ const mixed = [
   ['gantry', 'java'],
 ] as const;
 
-test.each(byForm<readonly (typeof mixed)[number][]>({ quick: [], gate: [], long: mixed }))(
+test.each(byForm<readonly (typeof mixed)[number][]>({ quick: [], gate: [], search: mixed }))(
   'a %s master returns to a %s slave that has passed messages on to a Java broker',
   async (master, slave) => {
     using scratch = new Scratch();

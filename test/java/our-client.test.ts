@@ -72,7 +72,11 @@ test('the Java broker delivers what is committed or checked, and matches the fil
   await expectBursts(admin);
 });
 
-const releases = byForm<readonly Release[]>({ quick: ['5.5.1'], gate: ['5.5.1'], long: RELEASES });
+const releases = byForm<readonly Release[]>({
+  quick: ['5.5.1'],
+  gate: ['5.5.1'],
+  search: RELEASES,
+});
 
 test.each(releases)('every kind of consumer works with the broker of %s', async (release) => {
   using scratch = new Scratch();

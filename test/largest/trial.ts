@@ -1,7 +1,7 @@
 /** Sends shapes to one server of a small cluster, and checks the cluster after each. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Prng } from '../../simulation/mod.ts';
-import { firstSeed, isLong } from '../form.ts';
+import { firstSeed, isSearch } from '../form.ts';
 import type { Shape } from './json-shapes.ts';
 import { type Role, SmallCluster } from './small-cluster.ts';
 
@@ -23,7 +23,7 @@ export class Trial implements AsyncDisposable {
   /** All shapes in the long form, otherwise `count` of them. */
   sample<T>(shapes: Iterable<Shape<T>>, count: number): Shape<T>[] {
     const all = [...shapes];
-    if (isLong) return all;
+    if (isSearch) return all;
     while (all.length > count) all.splice(all.indexOf(this.#random.pick(all)), 1);
     return all;
   }
@@ -33,7 +33,7 @@ export class Trial implements AsyncDisposable {
     request: string,
     shapes: Iterable<Shape<T>>,
     sendOne: (made: T) => Promise<unknown>,
-    atOnce = isLong ? 4 : 1,
+    atOnce = isSearch ? 4 : 1,
   ): Promise<void> {
     for (const [name, make] of shapes) {
       const made = make();

@@ -13,7 +13,7 @@ import type { Outgoing } from '../../remoting/mod.ts';
 import type { Prng } from '../../simulation/mod.ts';
 import { OF_GROUPS, OF_TOPICS } from '../teams/places.ts';
 
-/** `long-lists.test.ts` has more. */
+/** `long-lists.gate.test.ts` has more. */
 const MANY = 2000;
 
 const many = (item: (index: number) => string, between: string, count = MANY): string =>

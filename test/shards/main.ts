@@ -60,7 +60,7 @@ function run(shard: Shard): void {
     if (!made.has(target) && !execute(['make', target]).isPassed) return;
     made.add(target);
   }
-  const env = { GANTRY_FORM: 'long', GANTRY_PART: shard.part, SEED: String(seed) };
+  const env = { GANTRY_FORM: 'search', GANTRY_PART: shard.part, SEED: String(seed) };
   const facts = { commit, seed, shard: shard.name };
   const startMs = performance.now();
   if (shard.hasCommands) {

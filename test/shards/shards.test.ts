@@ -12,7 +12,7 @@ test('no shard is empty, and only the soak is planned for more than an hour', ()
 test.each([
   ['broker/pop/new.test.ts', ['broker']],
   ['broker/pop/planted-defects.test.ts', ['planted-defects']],
-  ['test/chaos/chaos.test.ts', ['chaos-1', 'chaos-2', 'chaos-3']],
+  ['test/chaos/chaos.gate.test.ts', ['chaos-1', 'chaos-2', 'chaos-3']],
   ['test/new-folder/new.test.ts', ['architecture']],
   ['new-component/new.test.ts', ['units']],
 ])('%s runs in %j', (file, names) => {

@@ -100,5 +100,5 @@ function listTestFiles(): string[] {
 }
 
 function matches(file: string, pattern: string): boolean {
-  return matchesGlob(file, `${pattern}.test.ts`);
+  return matchesGlob(file, `${pattern}{,.gate,.quick,.release}.test.ts`);
 }

@@ -142,7 +142,7 @@ export class Trial {
     };
     const variants = variantsOf(remotingTemplate(name, row), alpha.own, bravo.own, triesAll);
     for (const way of ['broker', 'proxy', 'nameserver'] as const) {
-      // `closed-tenants.test.ts` tries these with the names of users.
+      // `closed-tenants.gate.test.ts` tries these with the names of users.
       if (!row.servedBy.includes(way) || (row.isForTenants && this.#addTeam !== addTeam)) continue;
       const isOpen =
         way === 'nameserver' && (row.actions === undefined || row.servedBy.includes('proxy'));

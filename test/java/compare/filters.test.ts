@@ -1,16 +1,16 @@
 /**
  * Generated filter expressions, right and wrong ones, mean the same to RocketMQ and to us.
- * GANTRY_FORM=long tries a million, and GANTRY_COMPARE_SEED=n selects other ones.
+ * GANTRY_FORM=search tries a million, and GANTRY_COMPARE_SEED=n selects other ones.
  */
 import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { FAILED, FilterSyntaxError, readExpression } from '../../../protocol/mod.ts';
 import { Prng } from '../../../simulation/core/prng.ts';
-import { firstSeed, isLong } from '../../form.ts';
+import { firstSeed, isSearch } from '../../form.ts';
 import { peer } from '../../processes/java.ts';
 import { Scratch } from '../../processes/scratch.ts';
 
-const ROUNDS = isLong ? 50 : 1;
+const ROUNDS = isSearch ? 50 : 1;
 const CASES = 20_000;
 const seed = Number(process.env['GANTRY_COMPARE_SEED'] ?? firstSeed);
 const DEPTH_MAX = 3;

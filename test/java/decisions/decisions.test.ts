@@ -19,7 +19,7 @@ const AT_ONCE = 50;
 const size = byForm({
   quick: { users: 150, requests: 5000 },
   gate: { users: 150, requests: 5000 },
-  long: { users: 1000, requests: 30_000 },
+  search: { users: 1000, requests: 30_000 },
 });
 const users = await usersOf(size.users, firstSeed);
 const cases = await casesOf([...users.keys()], size.requests, firstSeed);

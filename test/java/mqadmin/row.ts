@@ -1,9 +1,9 @@
 /** A row of the tables of commands: what an operator types, and what must be shown. */
-import { isLong } from '../../form.ts';
+import { isSearch } from '../../form.ts';
 import type { Release } from '../releases.ts';
 
 /** The release of the tool and its clients. The long form takes the one that the gate leaves out. */
-export const release: Release = isLong ? '5.3.3' : '5.5.1';
+export const release: Release = isSearch ? '5.3.3' : '5.5.1';
 /** Its name in the output. */
 export const CLIENT_VERSION: string = `V${release.replaceAll('.', '_')}`;
 

@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { isLong, ownPart } from '../../form.ts';
+import { isSearch, ownPart } from '../../form.ts';
 import { isMutation, type ProxiedRequest } from '../faults.ts';
 import { clusterManifest } from '../manifests.ts';
 import { until } from '../until.ts';
@@ -118,7 +118,8 @@ describe.each(OPERATIONS)('$name', (operation) => {
         const isSame = isDeepStrictEqual(end, plain.end);
         if (!isSame) differing.push(`${what}: ${JSON.stringify(end)}`);
         const result = isSame ? 'the same end' : 'ANOTHER END';
-        if (isLong) console.log(`${operation.name}, ${wasKilled ? '' : 'not '}${what}: ${result}`);
+        if (isSearch)
+          console.log(`${operation.name}, ${wasKilled ? '' : 'not '}${what}: ${result}`);
       }
       console.log(
         `${operation.name}: ${plain.calls} calls, killed at ${reached} of ${points.length} points`,
@@ -127,7 +128,7 @@ describe.each(OPERATIONS)('$name', (operation) => {
       // Some runs make fewer calls than the counted one, so the last points may not be reached.
       expect(reached).toBeGreaterThanOrEqual(Math.ceil(points.length * REACHED_SHARE_MIN));
     },
-    isLong ? 3_600_000 : 900_000,
+    isSearch ? 3_600_000 : 900_000,
   );
 });
 

@@ -4,17 +4,17 @@
  */
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { isLong } from '../../form.ts';
+import { isSearch } from '../../form.ts';
 import { type ClusterOptions, clusterManifest } from '../manifests.ts';
 import { until } from '../until.ts';
 import { type Plural, World } from '../world.ts';
 import { converged, isConverged } from './operations.ts';
 
-const CLUSTERS = isLong ? 50 : 5;
+const CLUSTERS = isSearch ? 50 : 5;
 const GROUPS = 3;
 
 /** Number of clusters whose brokers never answer. */
-const SILENT = isLong ? 5 : 1;
+const SILENT = isSearch ? 5 : 1;
 
 const RSS_MAX_MIB = 300;
 const RECONCILE_MAX_SECONDS = 1;
@@ -22,12 +22,12 @@ const RECONCILE_MAX_SECONDS = 1;
 /** Every cluster has the same name as another one in the next namespace. */
 const NAMES_OF_EACH = 5;
 
-const REST_MS = isLong ? 180_000 : 10_000;
+const REST_MS = isSearch ? 180_000 : 10_000;
 
 /** Events are counted, and the operator writes the count a minute later. */
-const CALM_MS = isLong ? 65_000 : 3_000;
+const CALM_MS = isSearch ? 65_000 : 3_000;
 
-const TIMEOUT_MS = isLong ? 1_200_000 : 180_000;
+const TIMEOUT_MS = isSearch ? 1_200_000 : 180_000;
 
 interface Place {
   readonly name: string;
@@ -179,7 +179,7 @@ test(
   async () => {
     await calm();
     const before = await reconciles();
-    const written = await (isLong ? world.mutationsIn(REST_MS) : world.changesIn(REST_MS));
+    const written = await (isSearch ? world.mutationsIn(REST_MS) : world.changesIn(REST_MS));
     const after = await reconciles();
     const [all, slow] = [after.all - before.all, after.slow - before.slow];
     console.log(`${REST_MS / 1000} s of rest: ${all} reconciles, ${slow} took longer than 1 s`);
@@ -187,7 +187,7 @@ test(
     console.log(`operator: ${peakMib().toFixed(0)} MiB at most`);
     expect(written).toEqual([]);
     // In the short form other tests keep the machine busy, and one slow reconcile is a large share.
-    if (!isLong) return;
+    if (!isSearch) return;
     expect(peakMib()).toBeLessThan(RSS_MAX_MIB);
     expect(slow).toBeLessThan(all / 100);
     expect(after.slow).toBeLessThan(after.all / 100);

@@ -10,7 +10,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { isLong } from '../../form.ts';
+import { isSearch } from '../../form.ts';
 import { KubeApiError, type KubeObject } from '../kube-api.ts';
 import { until } from '../until.ts';
 import { type Plural, World } from '../world.ts';
@@ -216,7 +216,7 @@ function isPermanent(plural: Plural, { field, isValid }: Mutation): boolean {
 async function tryOut(mutation: Mutation, ground: Ground): Promise<void> {
   const { plural, subject, before } = ground;
   const ending = await subject.become(mutation.spec);
-  if (isLong && mutation.isValid) console.log(`${plural} ${said(mutation)}: ${ending}`);
+  if (isSearch && mutation.isValid) console.log(`${plural} ${said(mutation)}: ${ending}`);
   count(plural, mutation.isValid ? ending : `wrong, ${ending}`);
   if (isPermanent(plural, mutation)) {
     const after = await subject.become(before);
@@ -324,7 +324,7 @@ async function failuresOf(lane: Lane, choose: typeof chosen): Promise<string[]> 
   return failures;
 }
 
-const TIMEOUT_MS = isLong ? 5_400_000 : 900_000;
+const TIMEOUT_MS = isSearch ? 5_400_000 : 900_000;
 
 describe.concurrent.each(lanes)('$plural $part', (lane) => {
   test('any field may be changed and changed back', { timeout: TIMEOUT_MS }, async () => {
@@ -346,7 +346,7 @@ describe('all kinds', () => {
   });
 
   // The short form tries too few values for a share to mean anything.
-  const kinds = isLong ? [...new Set(lanes.map(({ plural }) => plural))] : [];
+  const kinds = isSearch ? [...new Set(lanes.map(({ plural }) => plural))] : [];
 
   test.each(kinds)('%s: most of what the schema allows is accepted and converges', (plural) => {
     const all = endings.get(plural) ?? new Map<string, number>();

@@ -4,7 +4,7 @@
  * parallel.
  */
 
-import { isLong } from '../../form.ts';
+import { isSearch } from '../../form.ts';
 import type { Plural } from '../world.ts';
 
 export interface Lane {
@@ -90,11 +90,11 @@ const rows: readonly Row[] = [
 ];
 
 export const lanes: readonly Lane[] = rows.flatMap(({ parts: long, ...row }) => {
-  const parts = isLong ? long : 1;
+  const parts = isSearch ? long : 1;
   return Array.from({ length: parts }, (_, part) => ({ ...row, part, parts }));
 });
 
 /** For values that need all other lanes to have ended. The sample of the short form has none. */
-export const lanesAlone: readonly Lane[] = isLong
+export const lanesAlone: readonly Lane[] = isSearch
   ? lanes.filter(({ plural, part }) => plural === 'rocketmqclusters' && part === 0)
   : [];

@@ -1,13 +1,13 @@
 /** What a new cluster of 200 broker groups costs the operator. The pods are simulated. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { isLong } from '../../form.ts';
+import { isSearch } from '../../form.ts';
 import { clusterManifest } from '../manifests.ts';
 import { until } from '../until.ts';
 import { World } from '../world.ts';
 import { isConverged } from './operations.ts';
 
-const SIZES = isLong ? [20, 200] : [4, 20];
+const SIZES = isSearch ? [20, 200] : [4, 20];
 /** A set has at most 64 groups. */
 const SETS = ['a', 'b', 'c', 'd'];
 /** The operator's memory limit in its chart. */

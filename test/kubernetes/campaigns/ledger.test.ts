@@ -3,14 +3,14 @@
  * is unavailable.
  */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { isLong } from '../../form.ts';
+import { isSearch } from '../../form.ts';
 import type { LedgerReport } from '../ledger.ts';
 import { clusterManifest } from '../manifests.ts';
 import { World } from '../world.ts';
 import { converged } from './operations.ts';
 
-const ROLLS = isLong ? 20 : 1;
-const OUTAGE_MS = isLong ? 300_000 : 20_000;
+const ROLLS = isSearch ? 20 : 1;
+const OUTAGE_MS = isSearch ? 300_000 : 20_000;
 const GROUPS = 2;
 
 const TOPIC = `

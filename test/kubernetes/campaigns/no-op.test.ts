@@ -1,17 +1,17 @@
 /** A converged cluster is left unchanged by the operator that created it and by the next one. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { isLong } from '../../form.ts';
+import { isSearch } from '../../form.ts';
 import { QUICKSTART_SERVERS } from '../../processes/quickstart.ts';
 import { until } from '../until.ts';
 import { World } from '../world.ts';
 import { converged } from './operations.ts';
 
-const REST_MS = isLong ? 600_000 : 10_000;
+const REST_MS = isSearch ? 600_000 : 10_000;
 /** The operator checks each object again after at most 72 s. */
-const REST_OF_NEXT_MS = isLong ? 90_000 : 10_000;
+const REST_OF_NEXT_MS = isSearch ? 90_000 : 10_000;
 
 /** Events are counted, and the operator writes the count a minute later. */
-const CALM_MS = isLong ? 65_000 : 5_000;
+const CALM_MS = isSearch ? 65_000 : 5_000;
 
 let world: World;
 
@@ -31,7 +31,7 @@ test(
       () => 'There is always something to be written',
     );
     const before = await world.operator.metric('gantry_operator_reconciles_total');
-    const written = await (isLong ? world.mutationsIn(REST_MS) : world.changesIn(REST_MS));
+    const written = await (isSearch ? world.mutationsIn(REST_MS) : world.changesIn(REST_MS));
     const reconciles = (await world.operator.metric('gantry_operator_reconciles_total')) - before;
     console.log(
       `${written.length} mutating calls in ${REST_MS / 1000} s, ${reconciles} reconciles`,

@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { firstSeed, isLong } from '../../form.ts';
+import { firstSeed, isSearch } from '../../form.ts';
 import type { KubeObject } from '../kube-api.ts';
 import { drop, startOperatorWithDrops } from '../operator-network.ts';
 import type { OperatorProcess } from '../operator-process.ts';
@@ -83,7 +83,7 @@ const cases = [
   // First only one broker shows its messages, and then only the two others.
   { steps: [BROKERS.slice(1), BROKERS.slice(0, 1)], durationMs: 25_000 },
   // The operator asks an idle set every ten seconds.
-  ...sample(generated, 3).map((steps) => ({ steps, durationMs: isLong ? 11_000 : 4000 })),
+  ...sample(generated, 3).map((steps) => ({ steps, durationMs: isSearch ? 11_000 : 4000 })),
 ];
 
 test.each(cases.map((one) => ({ ...one, shown: one.steps.join(', then ') })))(

@@ -1,14 +1,14 @@
 /** After an upgrade of the operator its clusters get the new version one after another. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { isLong } from '../../form.ts';
+import { isSearch } from '../../form.ts';
 import { fewestReady } from '../fewest-ready.ts';
 import { until } from '../until.ts';
 import { World } from '../world.ts';
 import { hasCondition } from './broker-set-world.ts';
 
 /** In alphabetical order, in which clusters take turns. */
-const NAMES = Array.from({ length: isLong ? 20 : 3 }, (_, index) => `c${10 + index}`);
-const TIMEOUT_MS = isLong ? 1_800_000 : 900_000;
+const NAMES = Array.from({ length: isSearch ? 20 : 3 }, (_, index) => `c${10 + index}`);
+const TIMEOUT_MS = isSearch ? 1_800_000 : 900_000;
 const OLD = '0.0.9';
 
 let world: World;

@@ -1,0 +1,162 @@
+/** A broker group is added while the two sites cannot reach each other, in each way that people try. */
+import { expect, test } from 'vitest';
+import { STORE } from '../../simulation/clusters/servers.ts';
+import type { Host } from '../../simulation/host.ts';
+import { type SiteName, SitePair } from '../../test/fakes/site-pair.ts';
+import { byForm } from '../../test/form.ts';
+import { readLosses, resendLoss } from './lost-messages.ts';
+import { applyPromotion, previewPromotion } from './take-over.ts';
+
+const OTHER = { east: 'west', west: 'east' } as const;
+const NEW = 'b';
+
+/** When the standby gets the group, whether its files say that it is the standby, and what is frozen then. */
+const AT_STANDBY: readonly {
+  when: string;
+  asStandby: boolean;
+  down?: string;
+  isLinked?: boolean;
+}[] = [
+  { when: 'after', asStandby: false },
+  { when: 'before', asStandby: true },
+  { when: 'before', asStandby: false },
+  { when: 'after', asStandby: true },
+  { when: 'after', asStandby: false, down: 'a' },
+  { when: 'after', asStandby: false, down: 'names' },
+  { when: 'after', asStandby: false, isLinked: true },
+];
+
+const PLANS = [0, 1, 2].flatMap((switchovers) =>
+  [2, 1].flatMap((brokers) => AT_STANDBY.map((way) => ({ switchovers, brokers, ...way }))),
+);
+const EVERY = byForm({ quick: 20, gate: 12, search: 1 });
+
+function addGroup(pair: SitePair, site: SiteName, brokers: number, asStandby: boolean): void {
+  const names = [NEW, `${NEW}2`].slice(0, brokers);
+  for (const name of names) {
+    pair.startBroker(site, name, [
+      `brokerName=${NEW}`,
+      `otherSiteAddr=${names.map((other) => `${OTHER[site]}-${other}:10911`).join(';')}`,
+      `startAsStandby=${asStandby}`,
+      `minInSyncReplicas=${brokers}`,
+      'allAckInSyncStateSet=true',
+    ]);
+  }
+}
+
+function cutLink(pair: SitePair, names: readonly string[] = ['a', NEW, `${NEW}2`]): void {
+  for (const one of names) {
+    for (const other of names) {
+      pair.simulation.network.partition(`east-${one}`, `west-${other}`);
+    }
+  }
+}
+
+function findMaster(pair: SitePair, site: SiteName): string | undefined {
+  return [NEW, `${NEW}2`]
+    .map((name) => `${site}-${name}`)
+    .find((name) => pair.brokers.get(name)?.role.isMaster === true);
+}
+
+/** Resolves with whether the site has taken the message. */
+async function send(pair: SitePair, site: SiteName, body: string): Promise<boolean> {
+  const master = findMaster(pair, site);
+  return master !== undefined && (await pair.send(master, body)) !== undefined;
+}
+
+async function promote(pair: SitePair, site: SiteName): Promise<void> {
+  const connection = pair.connect(site);
+  const preview = await pair.simulation.settle(previewPromotion(connection));
+  await pair.simulation.settle(applyPromotion(connection, preview));
+}
+
+/** Resolves with the primary. */
+async function switchOften(pair: SitePair, count: number): Promise<SiteName> {
+  let primary: SiteName = 'east';
+  for (let left = count; left > 0; left--) {
+    primary = OTHER[primary];
+    await pair.switchTo(primary);
+    await pair.simulation.run(3000);
+  }
+  return primary;
+}
+
+/** The other group of the former primary becomes the standby while its new group is down. */
+async function linkWithoutNewGroup({ hosts, simulation }: SitePair, former: SiteName) {
+  for (const name of [NEW, `${NEW}2`]) hosts.get(`${former}-${name}`)?.kill();
+  await simulation.run(65_000);
+  simulation.network.heal();
+  await simulation.run(5000);
+}
+
+function startStopped({ hosts }: SitePair): void {
+  for (const host of hosts.values()) if (!host.isRunning) host.restart();
+}
+
+function countIn(host: Host | undefined, text: string): number {
+  const files = host?.filesIn(`${STORE}/commitlog`).map((path) => host.readFile(path)) ?? [];
+  return Buffer.concat(files).toString('latin1').split(text).length - 1;
+}
+
+test.each(PLANS.filter((_, at) => at % EVERY === 0))(
+  'a group that both sites create ends with one primary, which has the messages of both: %j',
+  async ({ asStandby, brokers, down, isLinked, switchovers, when }) => {
+    const pair = await SitePair.start();
+    const { simulation } = pair;
+    const former = await switchOften(pair, switchovers);
+    const promoted = OTHER[former];
+    cutLink(pair);
+    await simulation.run(4000);
+    addGroup(pair, former, brokers, false);
+    if (when === 'before') addGroup(pair, promoted, brokers, asStandby);
+    await simulation.run(8000);
+    expect(await send(pair, former, 'of-the-former!')).toBe(true);
+    expect(await send(pair, promoted, 'too-early!')).toBe(false);
+
+    await promote(pair, promoted);
+    if (isLinked === true) await linkWithoutNewGroup(pair, former);
+    const absent = pair.hosts.get(`${promoted}-${down}`);
+    absent?.pause(9000);
+    if (when === 'after') addGroup(pair, promoted, brokers, asStandby);
+    await simulation.run(absent ? 20_000 : 8000);
+    if (when === 'after' && asStandby) await promote(pair, promoted);
+    expect(await send(pair, promoted, 'of-the-promoted!')).toBe(true);
+
+    startStopped(pair);
+    simulation.network.heal();
+    await simulation.run(5000);
+    expect(await send(pair, former, 'too-late!')).toBe(false);
+    await simulation.run(15_000);
+    const connection = pair.connect(former);
+    for (const loss of (await simulation.settle(readLosses(connection))).losses) {
+      expect((await simulation.settle(resendLoss(connection, loss))).problems).toEqual([]);
+    }
+    await simulation.run(1000);
+    await pair.switchTo(former);
+    const master = pair.hosts.get(findMaster(pair, former) ?? '');
+    expect([countIn(master, 'of-the-former!'), countIn(master, 'of-the-promoted!')]).toEqual([
+      1, 1,
+    ]);
+  },
+);
+
+test.each([[['a', NEW]], [[NEW]]])(
+  'a group that has lost all disks does not begin again while the other site has it; cut off: %j',
+  async (cut) => {
+    const pair = await SitePair.start({ groups: ['a', NEW] });
+    await pair.send('east-b');
+    await pair.simulation.run(5000);
+    cutLink(pair, cut);
+    for (const name of ['east-b', 'east0']) {
+      pair.hosts.get(name)?.kill();
+      pair.hosts.get(name)?.replaceDisk();
+    }
+    pair.hosts.get('east0')?.restart();
+    await pair.simulation.run(8000);
+    pair.startBroker('east', NEW);
+    await pair.simulation.run(15_000);
+    expect(await pair.send('east-a')).toBe(0);
+    expect(await pair.send('east-b')).toBeUndefined();
+    expect(pair.brokers.get('east-b')?.site?.status.problem).toMatch(/it has this group/);
+  },
+);

@@ -87,7 +87,7 @@ export function proxyProgram(
   };
 }
 
-/** `hosts` are all controllers of the group. */
+/** `hosts` are all controllers of the group; none if the settings name them. */
 export function controllerProgram(
   host: Host,
   hosts: readonly Host[],
@@ -95,11 +95,11 @@ export function controllerProgram(
   settings: readonly string[] = [],
 ): Main {
   const peers = hosts.map(({ name }) => `${name}-${name}:9878`).join(';');
+  const members = [`controllerDLegerPeers=${peers}`, `controllerDLegerSelfId=${host.name}`];
   const { config } = loadConfig(controllerSchema, {
     host: identityOf(host),
     assignments: [
-      `controllerDLegerPeers=${peers}`,
-      `controllerDLegerSelfId=${host.name}`,
+      ...(hosts.length > 0 ? members : []),
       `controllerStorePath=${HOME}/controller`,
       ...settings,
     ],

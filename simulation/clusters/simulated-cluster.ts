@@ -1,0 +1,133 @@
+/**
+ * Builds a `ClusterSpec` in the simulator, with the real servers. Its methods wait in simulated time,
+ * so they belong inside `run` or `simulation.settle`.
+ */
+import { clientTls, overTls } from '../../remoting/mod.ts';
+import { type Runtime, sleep } from '../../runtime/mod.ts';
+import { planServers, type ServerPlan } from '../../test/cluster/layout.ts';
+import { CLIENTS, type RunningCluster, serversOf } from '../../test/cluster/running-cluster.ts';
+import type { ClusterSpec, GroupSpec, Site } from '../../test/cluster/spec.ts';
+import { writeServerFiles } from '../../test/fakes/certificates.ts';
+import type { MemoryBucket } from '../../test/s3/memory-bucket.ts';
+import type { HostOptions } from '../host.ts';
+import { Simulation } from '../simulation.ts';
+import { SimulatedServer } from './simulated-server.ts';
+
+export interface SimulatedOptions {
+  readonly seed?: number;
+  readonly bucket?: MemoryBucket;
+  readonly hostOptionsOf?: (server: ServerPlan) => HostOptions;
+}
+
+const GROUND = { hostOf: (server: string) => server, tlsFolder: '/tls' };
+const HEAL_MS = 60_000;
+const LOOK_MS = 100;
+const RUN_MS = 3_600_000;
+
+export class SimulatedCluster implements RunningCluster<SimulatedServer> {
+  readonly simulation: Simulation;
+  readonly runtime: Runtime;
+  spec: ClusterSpec;
+  servers: readonly SimulatedServer[] = [];
+  readonly #options: SimulatedOptions;
+
+  /** No server runs before `heal`. */
+  constructor(spec: ClusterSpec, options: SimulatedOptions = {}) {
+    this.spec = spec;
+    this.#options = options;
+    this.simulation = new Simulation(options.seed ?? 1, { eventsATurn: this.#hasTls ? 1 : 64 });
+    this.runtime = this.bootClient(CLIENTS);
+    this.#addServers();
+  }
+
+  /** Runs `body` once all servers are ready. */
+  static run<T>(
+    spec: ClusterSpec,
+    body: (cluster: SimulatedCluster) => Promise<T>,
+    options?: SimulatedOptions,
+  ): Promise<T> {
+    const cluster = new SimulatedCluster(spec, options);
+    const running = cluster.heal().then(() => body(cluster));
+    return cluster.simulation.settle(running, RUN_MS);
+  }
+
+  /** The runtime of one more host for clients. */
+  bootClient(name: string): Runtime {
+    const plain = this.simulation.host(name).boot();
+    return this.#hasTls ? overTls(plain, clientTls({ verifiesServer: false })) : plain;
+  }
+
+  server(name: string): SimulatedServer {
+    const found = this.servers.find((server) => server.name === name);
+    if (found === undefined) throw new Error(`Cannot find the server "${name}"`);
+    return found;
+  }
+
+  sleep(durationMs: number): Promise<void> {
+    return sleep(this.runtime.clock, durationMs);
+  }
+
+  findMaster(group: string, site?: Site): SimulatedServer | undefined {
+    return serversOf(this, 'broker', site).find(
+      (server) => server.group === group && server.running.broker?.role.isMaster,
+    );
+  }
+
+  readonly cut = (from: string, to: string, isOneWay = false): void => {
+    this.simulation.network.partition(from, to, isOneWay);
+  };
+
+  /** Starts its brokers, and nothing else: no topic is copied. */
+  addGroup(group: GroupSpec): void {
+    this.spec = { ...this.spec, groups: [...this.spec.groups, group] };
+    for (const server of this.#addServers()) server.start();
+  }
+
+  /** Stops its brokers for good. */
+  async removeGroup(name: string): Promise<void> {
+    const leaving = this.servers.filter(({ group }) => group === name);
+    this.spec = { ...this.spec, groups: this.spec.groups.filter((group) => group.name !== name) };
+    this.servers = this.servers.filter(({ group }) => group !== name);
+    await Promise.all(leaving.map((server) => server.stop()));
+  }
+
+  async heal(): Promise<void> {
+    this.simulation.network.heal();
+    for (const server of this.servers) server.start();
+    const endMs = this.simulation.nowMs + HEAL_MS;
+    for (let obstacle = this.#findObstacle(); obstacle; obstacle = this.#findObstacle()) {
+      if (this.simulation.nowMs > endMs) throw new Error(`The cluster does not heal: ${obstacle}`);
+      await this.sleep(LOOK_MS);
+    }
+  }
+
+  get #hasTls(): boolean {
+    return this.spec.security === 'users and TLS';
+  }
+
+  /** Returns those of the spec that were not there yet. */
+  #addServers(): SimulatedServer[] {
+    const { simulation } = this;
+    const { bucket, hostOptionsOf } = this.#options;
+    const prepare = (runtime: Runtime): void => {
+      if (this.#hasTls) writeServerFiles(runtime, GROUND.tlsFolder);
+    };
+    const added = planServers(this.spec, GROUND)
+      .filter((plan) => !this.servers.some(({ name }) => name === plan.name))
+      .map((plan) => {
+        const host = simulation.host(plan.name, hostOptionsOf?.(plan));
+        return new SimulatedServer(plan, { simulation, host, bucket, prepare });
+      });
+    this.servers = [...this.servers, ...added];
+    return added;
+  }
+
+  #findObstacle(): string | undefined {
+    const starting = this.servers.find((server) => server.running[server.role] === undefined);
+    if (starting !== undefined) return `${starting.name} has not started`;
+    const unready = serversOf(this, 'broker').find(({ running }) => !running.broker?.ready());
+    if (unready !== undefined) return `${unready.name} is not ready`;
+    const masterless = this.spec.groups.find(({ name }) => this.findMaster(name) === undefined);
+    return masterless && `${masterless.name} has no master`;
+  }
+}

@@ -1,0 +1,133 @@
+/**
+ * A history: what clients asked and what they were told, in the order in which it happened. It holds
+ * nothing that a server knows about itself. Programs in other languages write one event as one line of
+ * JSON. All times are milliseconds of one clock.
+ */
+
+/** Where a message is stored, as an answer or a first delivery names it. */
+export interface Place {
+  readonly brokerGroup: string;
+  readonly queueId: number;
+  /** Absent if the client is not told. */
+  readonly offset?: number | undefined;
+}
+
+/** Written before the request leaves. An application that tries again takes a new id. */
+export interface Send {
+  readonly type: 'send';
+  /** Unique in the history. The body carries it. */
+  readonly id: string;
+  readonly client: string;
+  readonly topic: string;
+  /** An ordered subscription gets the messages of one key in the order in which they were sent. */
+  readonly key?: string | undefined;
+  readonly tag?: string | undefined;
+  /** It must not be delivered before this time. */
+  readonly dueMs?: number | undefined;
+  /** The client promises to store it in one place only. */
+  readonly isOnce?: boolean | undefined;
+}
+
+/** For a transaction: the application has decided to commit it. */
+export interface Acknowledged {
+  readonly type: 'acknowledged';
+  readonly id: string;
+  readonly place?: Place | undefined;
+}
+
+export interface Refused {
+  readonly type: 'refused';
+  readonly id: string;
+  /** It must never be delivered: the answer says so, or it was rolled back or recalled. */
+  readonly isNotStored?: boolean | undefined;
+  readonly reason?: string | undefined;
+}
+
+/** Written when a member has started, or when its first receive is answered. */
+export interface Subscribed {
+  readonly type: 'subscribed';
+  readonly group: string;
+  readonly member: string;
+  readonly topic: string;
+  /** Where the group begins, if this is its first member. */
+  readonly from: 'first' | 'last';
+  /** When the member began to start; by default the time of the event. */
+  readonly askedMs?: number | undefined;
+  /** By default all. */
+  readonly tags?: readonly string[] | undefined;
+  readonly isOrdered?: boolean | undefined;
+  /** While there is no fault, no message may take longer. */
+  readonly withinMs?: number | undefined;
+}
+
+/** The member has closed. A group is owed only what a member wants that stays until the end. */
+export interface Left {
+  readonly type: 'left';
+  readonly member: string;
+}
+
+/** Written before the member acknowledges or commits the message. */
+export interface Delivered {
+  readonly type: 'delivered';
+  readonly id: string;
+  readonly group: string;
+  readonly member?: string | undefined;
+  /** Absent for a retry, which has another place. */
+  readonly place?: Place | undefined;
+}
+
+/** An administrator has asked for `state`, which is `absent` for a deletion. */
+export interface Changed {
+  readonly type: 'changed';
+  readonly kind: 'topic' | 'group';
+  readonly name: string;
+  readonly state: string;
+  readonly askedMs: number;
+  /** Otherwise it has failed, and may hold in some places or in all. */
+  readonly isDone: boolean;
+}
+
+/** What a broker group or a name server has answered, in the words of `Changed`. */
+export interface Seen extends Pick<Changed, 'kind' | 'name' | 'state' | 'askedMs'> {
+  readonly type: 'seen';
+  readonly where: string;
+}
+
+/** What a tool has reported of a consumer group, without a word that its report is incomplete. */
+export interface Reported {
+  readonly type: 'reported';
+  readonly group: string;
+  readonly askedMs: number;
+  readonly lag?: number | undefined;
+  readonly isHealthy?: boolean | undefined;
+}
+
+/** What was done to the cluster. Time limits do not count from `askedMs` until the event. */
+export interface Disturbed {
+  readonly type: 'disturbed';
+  readonly what: string;
+  readonly askedMs: number;
+  /** The guarantees allow it to lose what was acknowledged from this time until the event. */
+  readonly losesFromMs?: number | undefined;
+}
+
+export type Happening =
+  | Send
+  | Acknowledged
+  | Refused
+  | Subscribed
+  | Left
+  | Delivered
+  | Changed
+  | Seen
+  | Reported
+  | Disturbed;
+
+export type Timed<T> = T & { readonly atMs: number };
+export type Event = Timed<Happening>;
+export type EventOf<T extends Event['type']> = Extract<Event, { readonly type: T }>;
+
+/** Adds the time to a happening, and appends it to a history. */
+export type Write = (happening: Happening) => void;
+
+export const ABSENT = 'absent';

@@ -1,0 +1,45 @@
+/** What a history says about counts and pauses. */
+import type { History } from './history.ts';
+
+export interface Figures {
+  readonly acknowledged: number;
+  readonly refused: number;
+  /** Deliveries of a message to a group that had it already. */
+  readonly duplicates: number;
+  /** The longest wait for the answer to a send. */
+  readonly longestSendMs: number;
+  /** The longest time until a group got a message that it could have had. */
+  readonly longestDeliveryMs: number;
+}
+
+export function figuresOf(history: History): Figures {
+  const messages = [...history.messages.values()];
+  const firsts = new Set(history.all('delivered').map(({ id, group }) => `${group} ${id}`));
+  return {
+    acknowledged: history.all('acknowledged').length,
+    refused: history.all('refused').length,
+    duplicates: history.all('delivered').length - firsts.size,
+    longestSendMs: longest(
+      messages.map((it) => (it.acknowledged ?? it.refused ?? it.send).atMs - it.send.atMs),
+    ),
+    longestDeliveryMs: longest(history.debts.map((it) => (it.delivery?.atMs ?? 0) - it.dueMs)),
+  };
+}
+
+/** The longest time between two of the events that overlaps with the given time. */
+export function longestPauseMs(
+  events: readonly { readonly atMs: number }[],
+  fromMs = -Infinity,
+  untilMs = Infinity,
+): number {
+  return longest(
+    events.map(({ atMs }, index) => {
+      const beforeMs = events[index - 1]?.atMs ?? atMs;
+      return atMs > fromMs && beforeMs < untilMs ? atMs - beforeMs : 0;
+    }),
+  );
+}
+
+function longest(durationsMs: readonly number[]): number {
+  return durationsMs.reduce((most, one) => Math.max(most, one), 0);
+}

@@ -1,12 +1,8 @@
 /** Each rule that controllers must keep is broken once. */
 import { expect, test } from 'vitest';
 import { Failure } from '../protocol/mod.ts';
-import {
-  brokenBy,
-  type Defect,
-  replace,
-  SEARCH_MS_MAX,
-} from '../simulation/scenarios/planted-defects.ts';
+import { brokenBy, type Defect, SEARCH_MS_MAX } from '../simulation/scenarios/planted-defects.ts';
+import { replace } from '../test/planted-defects.ts';
 import { BrokerGroups } from './broker-groups.ts';
 import type { BrokerGroup, Command } from './commands.ts';
 import { MasterElection } from './master-election.ts';

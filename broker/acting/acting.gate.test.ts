@@ -10,9 +10,9 @@ import {
   SLAVE,
 } from '../../simulation/clusters/acting-pair.ts';
 import { controllerProgram } from '../../simulation/clusters/servers.ts';
-import { replace } from '../../simulation/scenarios/planted-defects.ts';
 import { ActingWorld, QUEUE } from '../../test/fakes/acting-world.ts';
 import { ADMIN, SERVERS } from '../../test/fakes/closed-cluster.ts';
+import { replace } from '../../test/planted-defects.ts';
 import { SlaveCommits } from './slave-commits.ts';
 
 const acting = { both: ACTING };

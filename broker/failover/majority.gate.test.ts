@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { controllerRequests } from '../../protocol/mod.ts';
 import { GROUP, quorumOf } from '../../simulation/life/cluster.ts';
-import { replace } from '../../simulation/scenarios/planted-defects.ts';
 import { Group } from '../../test/fakes/group-world.ts';
+import { replace } from '../../test/planted-defects.ts';
 import { MasterLink } from '../replication/master-link.ts';
 
 async function groupOf(size: number): Promise<Group> {

@@ -6,9 +6,9 @@ import { RemotingClient } from '../../remoting/mod.ts';
 import { readBytes, replaceFile } from '../../runtime/mod.ts';
 import { LOG_FILE_BYTES } from '../../simulation/life/cluster.ts';
 import type { Host } from '../../simulation/mod.ts';
-import { replace as plant } from '../../simulation/scenarios/planted-defects.ts';
 import { pullHeader, sendHeader } from '../../test/fakes/broker-world.ts';
 import { Group } from '../../test/fakes/group-world.ts';
+import { replace as plant } from '../../test/planted-defects.ts';
 import { Replicas } from '../replication/replicas.ts';
 
 const { SUCCESS } = responseCodes;

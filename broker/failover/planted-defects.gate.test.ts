@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { FaultName } from '../../simulation/life/faults/faults.ts';
 import type { FeatureName } from '../../simulation/life/features.ts';
 import { liveWholeLife } from '../../simulation/life/life.ts';
-import { replace } from '../../simulation/scenarios/planted-defects.ts';
+import { replace } from '../../test/planted-defects.ts';
 import { Producers } from '../clients/producers.ts';
 import { ZoneReads } from '../pulling/zone-reads.ts';
 import { GroupPort } from './group-port.ts';

@@ -3,8 +3,8 @@ import { expect, test } from 'vitest';
 import { PULL_FLAG, responseCodes } from '../../protocol/mod.ts';
 import { ASYNC, quorumOf } from '../../simulation/life/cluster.ts';
 import type { Host } from '../../simulation/mod.ts';
-import { replace } from '../../simulation/scenarios/planted-defects.ts';
 import { Group } from '../../test/fakes/group-world.ts';
+import { replace } from '../../test/planted-defects.ts';
 import { Writer } from '../journal/writer.ts';
 import { MasterLink } from '../replication/master-link.ts';
 

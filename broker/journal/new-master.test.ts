@@ -6,9 +6,9 @@ import { RemotingClient } from '../../remoting/mod.ts';
 import { STORE } from '../../simulation/clusters/servers.ts';
 import { ASYNC, GROUP } from '../../simulation/life/cluster.ts';
 import type { Host } from '../../simulation/mod.ts';
-import { replace } from '../../simulation/scenarios/planted-defects.ts';
 import { Group } from '../../test/fakes/group-world.ts';
 import { byForm, firstSeed } from '../../test/form.ts';
+import { replace } from '../../test/planted-defects.ts';
 import { MetadataJournal } from './journal.ts';
 
 const NAMES = ['made-first', 'made-second', 'made-last'] as const;

@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import type { FaultName } from '../../simulation/life/faults/faults.ts';
 import { liveWholeLife } from '../../simulation/life/life.ts';
-import { replace } from '../../simulation/scenarios/planted-defects.ts';
 import { MessageStore } from '../../store/mod.ts';
+import { replace } from '../../test/planted-defects.ts';
 import { QueueLocks } from '../clients/queue-locks.ts';
 import { DelayProgress } from '../delays/delay-progress.ts';
 import { ConsumerOffsets } from '../offsets/consumer-offsets.ts';

@@ -10,9 +10,9 @@ import { RemotingClient } from '../../remoting/mod.ts';
 import { nameServerProgram } from '../../simulation/clusters/servers.ts';
 import { ASYNC } from '../../simulation/life/cluster.ts';
 import type { Host } from '../../simulation/mod.ts';
-import { replace } from '../../simulation/scenarios/planted-defects.ts';
 import { pullHeader } from '../../test/fakes/broker-world.ts';
 import { Group } from '../../test/fakes/group-world.ts';
+import { replace } from '../../test/planted-defects.ts';
 import { MasterLink } from '../replication/master-link.ts';
 
 const { PULL_NOT_FOUND, PULL_OFFSET_MOVED, SUCCESS } = responseCodes;

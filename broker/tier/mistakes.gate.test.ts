@@ -4,7 +4,7 @@ import { controllerRequests, formatProperty, uniqueKeys } from '../../protocol/m
 import { STORE } from '../../simulation/clusters/servers.ts';
 import { ASYNC, GROUP } from '../../simulation/life/cluster.ts';
 import type { Host } from '../../simulation/mod.ts';
-import { replace } from '../../simulation/scenarios/planted-defects.ts';
+import { replace } from '../../test/planted-defects.ts';
 import { BACKED_UP } from '../../test/s3/backup-world.ts';
 import { bodiesIn, TIERED, TierWorld } from '../../test/s3/tier-world.ts';
 import { TierCatalog } from './catalog.ts';

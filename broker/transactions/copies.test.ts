@@ -2,7 +2,6 @@
 import { expect, test } from 'vitest';
 import { HALF_TOPIC, OPERATION_HALF_TOPIC } from '../../protocol/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { replace } from '../../simulation/scenarios/planted-defects.ts';
 import { type BrokerWorld, withBroker } from '../../test/fakes/broker-world.ts';
 import {
   CheckedProducer,
@@ -13,6 +12,7 @@ import {
   sendHalf,
   textsIn,
 } from '../../test/fakes/transaction-requests.ts';
+import { replace } from '../../test/planted-defects.ts';
 import { HalfMessages } from './half-messages.ts';
 
 const OPTIONS = [

@@ -8,7 +8,6 @@ import {
   parseProperties,
 } from '../../protocol/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { replace } from '../../simulation/scenarios/planted-defects.ts';
 import { BROKER_AT, sendHeader, withBroker } from '../../test/fakes/broker-world.ts';
 import {
   CheckedProducer,
@@ -22,6 +21,7 @@ import {
   textsIn,
   UNKNOWN,
 } from '../../test/fakes/transaction-requests.ts';
+import { replace } from '../../test/planted-defects.ts';
 import { HalfMessages } from './half-messages.ts';
 
 const quick = ['transactionTimeOut=1000', 'transactionCheckInterval=2000', 'transactionCheckMax=3'];

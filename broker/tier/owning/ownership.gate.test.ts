@@ -5,7 +5,7 @@ import { replaceFile } from '../../../runtime/mod.ts';
 import { STORE } from '../../../simulation/clusters/servers.ts';
 import { ASYNC, GROUP } from '../../../simulation/life/cluster.ts';
 import type { Host } from '../../../simulation/mod.ts';
-import { replace } from '../../../simulation/scenarios/planted-defects.ts';
+import { replace } from '../../../test/planted-defects.ts';
 import { TIERED, TierWorld } from '../../../test/s3/tier-world.ts';
 import { offsetName } from '../../backup/catalog.ts';
 import { LogAttempts } from './attempts.ts';

@@ -2,7 +2,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { byForm } from '../form.ts';
+import { byForm, isSearch } from '../form.ts';
 import { gantry, optionFile, startBroker, startNameServer } from '../processes/gantry.ts';
 import { peer, startJavaBroker } from '../processes/java.ts';
 import type { Running } from '../processes/running.ts';
@@ -17,8 +17,8 @@ const [UPDATE_AND_CREATE_TOPIC, GET_BROKER_HA_STATUS] = [17, 907];
 const [QUERY_CONSUMER_OFFSET, UPDATE_CONSUMER_OFFSET] = [14, 15];
 const PATIENT = { timeout: 120_000, interval: 200 };
 const DELAY_MS = 5000;
-/** Only the long form has the machine to itself. */
-const SLOWEST_MS = byForm({ quick: Infinity, gate: Infinity, search: 3000 });
+/** Only the search has the machine to itself. `broker/acting/acting.gate.test.ts` has the exact times. */
+const SLOWEST_MS = isSearch ? 3000 : 6000;
 
 /** The keys of RocketMQ's files for this layout, and earlier checks of transactions. */
 const SETTINGS = {
@@ -48,7 +48,7 @@ const nameServers = {
 const kinds = byForm<(keyof typeof nameServers)[]>({
   quick: ['java'],
   gate: ['java'],
-  search: ['java', 'gantry'],
+  release: ['java', 'gantry'],
 });
 
 test.each(kinds)(
@@ -110,7 +110,7 @@ const mixed = [
   ['gantry', 'java'],
 ] as const;
 
-test.each(byForm<readonly (typeof mixed)[number][]>({ quick: [], gate: [], search: mixed }))(
+test.each(byForm<readonly (typeof mixed)[number][]>({ quick: [], gate: [], release: mixed }))(
   'a %s master returns to a %s slave that has passed messages on to a Java broker',
   async (master, slave) => {
     using scratch = new Scratch();

@@ -26,11 +26,12 @@ const topic = {
   metadata: { name: 'a', namespace: 'ns', uid: 'u', resourceVersion: '1', creationTimestamp: '' },
 };
 
-/** One Topic that nobody changes, since these tests are about timing. */
+/** One Topic, since these tests are about timing. `add` lets the watch report another. */
 function working(runtime: Runtime, reconcile: (context: Context) => Promise<Outcome>) {
   const { clock } = runtime;
   const writes: ApiRequest[] = [];
   const calledMs: number[] = [];
+  let report = (_line: string): void => undefined;
   const transport: Transport = {
     send: async (request) => {
       await sleep(clock, 1, request.signal);
@@ -39,7 +40,8 @@ function working(runtime: Runtime, reconcile: (context: Context) => Promise<Outc
       const list = { metadata: { resourceVersion: '1' }, items: [topic] };
       return { status: 200, retryAfter: undefined, body: JSON.stringify(isList ? list : topic) };
     },
-    stream: async ({ signal }) => {
+    stream: async ({ signal }, onLine) => {
+      report = onLine;
       await sleep(clock, 240_000, signal);
       return { status: 200, retryAfter: undefined, body: '' };
     },
@@ -70,7 +72,12 @@ function working(runtime: Runtime, reconcile: (context: Context) => Promise<Outc
     operatorMeter(new MetricsRegistry()),
   );
   reconcilers.start();
-  return { reconcilers, writes, calledMs };
+  const add = (number: number): void => {
+    const own = { name: `t${number}`, uid: `u${number}`, resourceVersion: String(2 + number) };
+    const object = { ...topic, metadata: { ...topic.metadata, ...own } };
+    report(JSON.stringify({ type: 'ADDED', object }));
+  };
+  return { reconcilers, writes, calledMs, add };
 }
 
 const gaps = (times: readonly number[]) =>
@@ -93,6 +100,22 @@ test('an object is reconciled again after a minute, a fifth less or more, or at 
     const before = calledMs.length;
     await sleep(runtime.clock, 50_000);
     expect(calledMs.length - before).toBe(10);
+    await reconcilers.close();
+  }));
+
+test('a new object is reconciled at once, and a thousand within four seconds', () =>
+  simulated(1, async (runtime) => {
+    const { clock } = runtime;
+    const { reconcilers, calledMs, writes, add } = working(runtime, async ({ client }) => {
+      await client.applyStatus(topics, { namespace: 'ns', name: 'a' }, {});
+      return {};
+    });
+    await sleep(clock, 10_000);
+    const startMs = clock.monotonicMs();
+    for (let number = 0; number < 1000; number++) add(number);
+    await sleep(clock, 4000);
+    expect((calledMs[1] ?? Infinity) - startMs).toBeLessThan(1);
+    expect(writes).toHaveLength(1 + 1000);
     await reconcilers.close();
   }));
 

@@ -18,6 +18,8 @@ const SILENT = isSearch ? 5 : 1;
 
 const RSS_MAX_MIB = 300;
 const RECONCILE_MAX_SECONDS = 1;
+/** Below the search, other tests keep the machine busy, and one slow reconcile is a large share. */
+const SLOW_SHARE_MAX = isSearch ? 0.01 : 0.25;
 
 /** Every cluster has the same name as another one in the next namespace. */
 const NAMES_OF_EACH = 5;
@@ -186,11 +188,9 @@ test(
     console.log(`all the time: ${after.all} reconciles, ${after.slow} took longer than 1 s`);
     console.log(`operator: ${peakMib().toFixed(0)} MiB at most`);
     expect(written).toEqual([]);
-    // In the short form other tests keep the machine busy, and one slow reconcile is a large share.
-    if (!isSearch) return;
     expect(peakMib()).toBeLessThan(RSS_MAX_MIB);
-    expect(slow).toBeLessThan(all / 100);
-    expect(after.slow).toBeLessThan(after.all / 100);
+    expect(slow).toBeLessThan(all * SLOW_SHARE_MAX);
+    expect(after.slow).toBeLessThan(after.all * SLOW_SHARE_MAX);
   },
   TIMEOUT_MS,
 );

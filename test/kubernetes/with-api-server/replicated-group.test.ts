@@ -8,7 +8,6 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Admin } from '../../../client/mod.ts';
 import { POD_NAME_LABEL } from '../../../manifest/mod.ts';
 import { nodeRuntime } from '../../../runtime/node/mod.ts';
-import { isSearch } from '../../form.ts';
 import type { KubeObject } from '../kube-api.ts';
 import type { LedgerReport } from '../ledger.ts';
 import { until } from '../until.ts';
@@ -188,7 +187,8 @@ test('pods are replaced one after another, and the master hands over before', as
   );
   expect(report.longestPauseMs).toBeLessThan(5000);
   console.log(`rolling update: a delivery took up to ${report.longestDeliveryMs} ms`);
-  expect(report.longestDeliveryMs).toBeLessThan(isSearch ? 5000 : Number.POSITIVE_INFINITY);
+  // `broker/failover/rolling-update.gate.test.ts` has the exact limits.
+  expect(report.longestDeliveryMs).toBeLessThan(5000);
 });
 
 test('brokers join and leave', async () => {

@@ -41,7 +41,7 @@ test-long: $(STAMP) ## the long form, in shards; continues with what has not pas
 	@npm run -s test:long -- $(ARGS)
 
 install-long: install-s3 install-clients install-gitops
-	@GANTRY_FORM=search test/java/install
+	@GANTRY_FORM=release test/java/install
 	@test/grpc-clients/install rust
 	@test/opentelemetry/install
 	@tools/promtool source >/dev/null

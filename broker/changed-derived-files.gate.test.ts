@@ -168,7 +168,7 @@ const known: [string, Moment, string, number][] = [
   ['the precision of timers', 'stopped', 'gantry-timers', 18],
 ];
 
-test.each(known.slice(0, byForm({ quick: 1, gate: known.length, search: known.length })))(
+test.each(known.slice(0, byForm({ quick: 1, gate: known.length })))(
   'a change of %s is repaired',
   async (_, moment, name, index) => {
     const found = await readAfter(1, moment, (host) => {
@@ -197,7 +197,7 @@ test.each(byForm({ quick: [], gate: [1], search: [1, 2, 3] }))(
   },
 );
 
-test.each(modeNames.slice(0, byForm({ quick: 1, gate: 3, search: 3 })))(
+test.each(modeNames.slice(0, byForm({ quick: 1, gate: 3 })))(
   'a key that nobody reads outlives damage on one disk after the other: %s',
   async (mode) => {
     const world = new World(1, undefined, []);

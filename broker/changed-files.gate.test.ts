@@ -153,7 +153,7 @@ test('a start protects every file in config/, also if times are whole seconds', 
   const before = await observe(group);
   const tablesOn = (disk: Disk) => filesIn(disk, CONFIG).filter((path) => !NO_JSON.test(path));
   const all = Object.entries(histories);
-  for (const [history, rewrite] of byForm({ quick: all.slice(0, 1), gate: all, search: all })) {
+  for (const [history, rewrite] of byForm({ quick: all.slice(0, 1), gate: all })) {
     await whileStopped(group, (host, disk) => {
       expect(tablesOn(disk).join()).toMatch(/OrderInfo.*locks.*users.*lmq.*timermetrics/);
       for (const path of tablesOn(disk)) {

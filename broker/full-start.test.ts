@@ -125,7 +125,7 @@ const faults = [
   { how: 'two full ones restart, one is lost', full: [0, 1, 2], lost: 1, restart: [2, 0] },
   { how: 'all restart and two disks are full', full: [0, 1], restart: [2, 1, 0] },
   { how: 'one is full and the master is lost', full: [1], lost: 0, restart: [] },
-].slice(0, byForm({ quick: 0, gate: 1, search: 6 }));
+].slice(0, byForm({ quick: 0, gate: 1, release: 6 }));
 
 test.each(modes.slice(1).flatMap((mode) => faults.map((fault) => ({ ...mode, ...fault }))))(
   '$mode goes on: $how',

@@ -40,7 +40,7 @@ const LISTS =
 
 const TEAM = ROLES.map((role): Grant => ({ role, names: ['teama-*', 'R*', 'S*', 'r*'] }));
 /** For each route. */
-const CALLS_MAX = byForm({ quick: 40, gate: 40, search: Infinity });
+const CALLS_MAX = byForm({ quick: 40, gate: 40, release: Infinity });
 const EVERYBODY = new Person('kim', [{ role: 'admin' }]);
 const ROUTES = allRoutes(() => undefined as never);
 
@@ -364,7 +364,7 @@ const COLLISIONS = GROUP_STATES.flatMap((state) =>
   (['closed', 'open'] as const).map((kind) => [state, kind] as const),
 );
 
-test.each(spread(COLLISIONS, byForm({ quick: 1, gate: 3, search: Infinity })))(
+test.each(spread(COLLISIONS, byForm({ quick: 1, gate: 3, release: Infinity })))(
   'retries stay with their %s group if their name also fits team A (%s cluster)',
   (state, kind) =>
     withTeams(kind === 'open', async (teams) => {

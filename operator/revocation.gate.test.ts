@@ -1,6 +1,6 @@
 /** Every state of a User that is older than its Tenant, with every way to take its rights away. */
 import { expect, test } from 'vitest';
-import { isSearch } from '../test/form.ts';
+import { isAtLeast } from '../test/form.ts';
 import { allowing, teamObject } from '../test/tenants/team-objects.ts';
 import { TenantWorld } from '../test/tenants/tenant-world.ts';
 import { consumerGroupReconciler } from './consumergroup/reconciler.ts';
@@ -66,7 +66,7 @@ const CASES = Object.entries(TENANTS).flatMap(([state, spec]) =>
 /** Each state and each way once. */
 const DIAGONAL = CASES.filter((_, index) => index % (Object.keys(WAYS).length + 1) === 0);
 
-test.each(isSearch ? CASES : DIAGONAL)(
+test.each(isAtLeast('release') ? CASES : DIAGONAL)(
   'with a Tenant that is $state, no User sends after $way',
   (one) =>
     TenantWorld.run(RECONCILERS, async (world) => {

@@ -40,8 +40,8 @@ test.for(TEAMS)(
     ClosedCluster.run(OPTIONS, async (cluster) => {
       const trial = new Trial(cluster, add);
       await trial.run(
-        byForm({ quick: ['plain'], gate: ALL, search: ALL }),
-        byForm({ quick: [], gate: ['plain', 'recall'], search: ALL }),
+        byForm({ quick: ['plain'], gate: ALL }),
+        byForm({ quick: [], gate: ['plain', 'recall'], release: ALL }),
       );
       const { attempts, findings, listings, places, unserved } = trial;
       void annotate(JSON.stringify({ attempts, places: places.size, ownRequests: unserved.size }));

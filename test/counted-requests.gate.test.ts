@@ -48,7 +48,6 @@ test(
       for (const feature of byForm({
         quick: SOME,
         gate: Object.keys(FEATURES),
-        search: Object.keys(FEATURES),
       })) {
         await limit(cluster, { sendBytes: 0, receiveBytes: 0 });
         const application = new Application(cluster, user, feature);

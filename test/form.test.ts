@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { formOf, ownPart } from './form.ts';
+import { byForm, formOf, forms, ownPart } from './form.ts';
 
 test.each([
   [{}, 'quick'],
@@ -8,6 +8,11 @@ test.each([
   [{ GANTRY_FORM: 'search' }, 'search'],
 ])('%o chooses the form %s', (env, form) => {
   expect(formOf(env)).toBe(form);
+});
+
+test('a level without a value has that of the level before it', () => {
+  expect(forms.map((it) => byForm({ quick: 1, gate: 2, search: 4 }, it))).toEqual([1, 2, 2, 4]);
+  expect(forms.map((it) => byForm({ quick: 1, gate: 2, release: 3 }, it))).toEqual([1, 2, 3, 3]);
 });
 
 test('a misspelt form is refused, so that it does not run the quick one', () => {

@@ -10,12 +10,12 @@ export const forms = ['quick', 'gate', 'release', 'search'] as const;
 
 export type Form = (typeof forms)[number];
 
-/** One value for each level. Without a value of its own, `release` has that of `gate`. */
+/** One value for each level. A level without a value has that of the level before it. */
 export interface ByForm<T> {
   readonly quick: T;
   readonly gate: T;
   readonly release?: T;
-  readonly search: T;
+  readonly search?: T;
 }
 
 export function formOf(env: NodeJS.ProcessEnv): Form {
@@ -29,7 +29,10 @@ export const form: Form = formOf(process.env);
 export const isAtLeast = (level: Form): boolean => forms.indexOf(form) >= forms.indexOf(level);
 export const isSearch: boolean = form === 'search';
 
-export const byForm = <T>(values: ByForm<T>): T => ({ release: values.gate, ...values })[form];
+export function byForm<T>(values: ByForm<T>, level: Form = form): T {
+  const { quick, gate, release = gate, search = release } = values;
+  return { quick, gate, release, search }[level];
+}
 
 /** How often a property runs, if the gate runs it `gate` times. */
 export const runsOf = (gate: number): number =>

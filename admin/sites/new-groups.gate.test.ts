@@ -29,7 +29,7 @@ const AT_STANDBY: readonly {
 const PLANS = [0, 1, 2].flatMap((switchovers) =>
   [2, 1].flatMap((brokers) => AT_STANDBY.map((way) => ({ switchovers, brokers, ...way }))),
 );
-const EVERY = byForm({ quick: 20, gate: 12, search: 1 });
+const EVERY = byForm({ quick: 20, gate: 12, release: 1 });
 
 function addGroup(pair: SitePair, site: SiteName, brokers: number, asStandby: boolean): void {
   const names = [NEW, `${NEW}2`].slice(0, brokers);

@@ -4,7 +4,7 @@ import { HALF_TOPIC, responseCodes } from '../../protocol/mod.ts';
 import { ASYNC, ONE_CONTROLLER } from '../../simulation/life/cluster.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { Group } from '../../test/fakes/group-world.ts';
-import { isSearch } from '../../test/form.ts';
+import { isAtLeast } from '../../test/form.ts';
 
 /**
  * A group with several log files that were read, on disks whose usage `fill` sets in percent. `starts` is where the
@@ -253,7 +253,7 @@ test('a commit that a full disk has refused is not acknowledged with an earlier 
 });
 
 // If the full broker began to lead meanwhile, the others could not join it.
-test.each(isSearch ? [300, 75_000] : [300])(
+test.each(isAtLeast('release') ? [300, 75_000] : [300])(
   'a broker with the same log replaces a full elected one after %i ms',
   async (awayMs) => {
     const group = await Group.ofThree(ONE_CONTROLLER);

@@ -35,7 +35,7 @@ const known = MODES.flatMap((mode): Case[] => [
 ]);
 
 test.each([
-  ...known.slice(0, byForm({ quick: 1, gate: Infinity, search: Infinity })),
+  ...known.slice(0, byForm({ quick: 1, gate: Infinity })),
   ...(await fc.sample(anyCase, { numRuns, seed: firstSeed })),
 ])('with %s, the stores %j lose nothing (one is late: %s)', async (mode, defects, isLate) => {
   const group = new Group(1, undefined, []);
@@ -92,7 +92,7 @@ knownLosses.push(
 );
 
 test.each([
-  ...knownLosses.slice(0, byForm({ quick: 1, gate: Infinity, search: Infinity })),
+  ...knownLosses.slice(0, byForm({ quick: 1, gate: Infinity })),
   ...(await fc.sample(anyLosses, {
     numRuns: byForm({ quick: 0, gate: 1, search: 300 }),
     seed: firstSeed,

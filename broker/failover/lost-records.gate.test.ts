@@ -30,7 +30,7 @@ const MODES = {
   dledger: (seed: number) => new DledgerCluster(seed),
 };
 
-const cases = Array.from({ length: byForm({ quick: 1, gate: 4, search: 60 }) }).flatMap(
+const cases = Array.from({ length: byForm({ quick: 1, gate: 1, release: 4, search: 60 }) }).flatMap(
   (_, index) =>
     Object.keys(MODES).map((mode) => ({
       mode: mode as keyof typeof MODES,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isSearch } from '../../test/form.ts';
+import { isAtLeast } from '../../test/form.ts';
 import { REFUSAL, WAYS, World } from '../../test/teams/small-disks.ts';
 
 const group = `alpha-${'n'.repeat(100)}`;
@@ -14,7 +14,7 @@ const CHANGES: typeof WAYS = {
   settings: ({ greedy }, n) => greedy.setTopic(group, 1 + (n % 2)),
 };
 
-test.each(Object.entries(CHANGES).slice(isSearch ? 0 : -1))(
+test.each(Object.entries(CHANGES).slice(isAtLeast('release') ? 0 : -1))(
   'a share binds only the sender, and slows endless %s without stopping consumers',
   (_, change) =>
     World.run(['recallMessageEnable=true'], async (world) => {
@@ -40,7 +40,7 @@ test.each(Object.entries(CHANGES).slice(isSearch ? 0 : -1))(
         return cluster.simulation.nowMs - startMs;
       };
       expect(await timeOfCommits()).toBeLessThan(400);
-      for (let n = 0; n < (isSearch ? 800 : 400); n++) await change(world, n);
+      for (let n = 0; n < (isAtLeast('release') ? 800 : 400); n++) await change(world, n);
       await cluster.sleep(2000);
       expect(await timeOfCommits()).toBeGreaterThan(400);
       expect((await world.pop('alpha-last')).remark).toBe('FOUND');

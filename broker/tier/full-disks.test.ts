@@ -1,6 +1,6 @@
 /** Only an upload frees a full disk, so an upload must need no room and little time. */
 import { expect, test } from 'vitest';
-import { isSearch } from '../../test/form.ts';
+import { isAtLeast } from '../../test/form.ts';
 import { TIERED, TierWorld } from '../../test/s3/tier-world.ts';
 
 const MIB = 1024 * 1024;
@@ -30,7 +30,7 @@ const DISKS = [
   { what: 'large files', diskMiB: 400, fileMiB: 48, settings: LEVELS, uploads: 6 },
 ];
 
-test.each(isSearch ? DISKS : DISKS.slice(0, 1))(
+test.each(isAtLeast('release') ? DISKS : DISKS.slice(0, 1))(
   'a disk that has filled at once takes messages again, with $what',
   async ({ diskMiB, fileMiB, settings, uploads }) => {
     expect(await fillAndRecover(diskMiB * MIB, fileMiB * MIB, settings)).toBe(uploads);

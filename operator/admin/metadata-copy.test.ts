@@ -6,7 +6,7 @@ import { copyGroups } from './metadata-copy.ts';
 
 const LIMITS = { connectTimeoutMs: 1000, callTimeoutMs: 5000, connectionsMax: 4 };
 /** 7,500 groups with long names have more than 4 MiB. */
-const COUNT = byForm({ quick: 10, gate: 7500, search: 7500 });
+const COUNT = byForm({ quick: 10, gate: 7500 });
 
 test('groups are copied although they exceed one request, and one has a name too long for a new group', () =>
   withAdminWorld(2, async ({ runtime }) => {

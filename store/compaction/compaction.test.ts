@@ -109,7 +109,7 @@ test('a kill or a power cut at any step of copying and compacting loses no key',
   isChanging = false;
   expect(driven.store.compaction.counts.compactions).toBe(compactions + 1);
   expect(snapshots.length).toBeGreaterThan(50);
-  const step = byForm({ quick: 11, gate: 1, search: 1 });
+  const step = byForm({ quick: 11, gate: 1 });
   for (const [index, snapshot] of snapshots.entries()) {
     for (const isPowerCut of index % step === 0 ? [false, true] : []) {
       const next = new Keys(index);
@@ -174,7 +174,7 @@ test.each(['stop', 'kill'])('no key is lost by a changed unit or state after a %
   });
   const digits = String(host.readFile(`${FOLDER}/${STATE}`)).matchAll(/(?<=End":)\d/g);
   const numbers = Array.from(digits, ({ index }) => [`${FOLDER}/${STATE}`, index] as const);
-  const places = [...units, ...numbers].slice(-byForm({ quick: 4, gate: 15, search: 999 }));
+  const places = [...units, ...numbers].slice(-byForm({ quick: 4, gate: 15, release: 999 }));
   for (const [path, at] of places) {
     const next = new Keys();
     next.driven.host.replaceDisk(host.snapshot());

@@ -16,7 +16,7 @@ async function scan(driven: DrivenStore): Promise<void> {
 
 /** The bytes of log offset, size and hash. */
 const places = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 16, 17, 18, 19];
-const bits = byForm({ quick: [0], gate: [0, 7], search: [0, 1, 2, 3, 4, 5, 6, 7] });
+const bits = byForm({ quick: [0], gate: [0, 7], release: [0, 1, 2, 3, 4, 5, 6, 7] });
 
 test.each([
   ['consumequeue', 20],

@@ -331,7 +331,7 @@ const LOOKS = [
   ['zh-CN', 'light'],
 ] as const;
 
-test.each(LOOKS.slice(0, byForm({ quick: 1, gate: 1, search: 4 })))(
+test.each(LOOKS.slice(0, byForm({ quick: 1, gate: 1, release: 4 })))(
   'no page has a barrier in %s, %s',
   async (locale, colorScheme) => {
     await using viewer = await Viewer.at(browser, cluster.url, { locale, colorScheme });

@@ -8,7 +8,7 @@ import { createServer } from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { makeCertificate, RECONNECT_BEFORE_MS } from '../../runtime/mod.ts';
-import { isSearch } from '../form.ts';
+import { isAtLeast, isSearch } from '../form.ts';
 import { Driver, LANGUAGES } from '../grpc-clients/driver.ts';
 import { runMqadmin } from '../processes/java.ts';
 import { Running } from '../processes/running.ts';
@@ -21,7 +21,7 @@ type Proof = 'oidc' | 'account' | 'certificate';
 /** `fixed`: it keeps its first proof. */
 type Row = readonly [library: string, proof: Proof, use: 'rotates' | 'fixed'];
 
-const IN_GATE: readonly Row[] = [
+const FEW: readonly Row[] = [
   ['java', 'account', 'rotates'],
   ['grpc-node', 'oidc', 'rotates'],
   ['grpc-go', 'account', 'rotates'],
@@ -193,7 +193,7 @@ test('gantry admin creates a user without a password, and signs in as that user'
   expect(list).toMatch(/^ada .* {2}corp:ada; CN=ada$/m);
 });
 
-test.each(LANGUAGES.filter((one) => isSearch || one === 'go'))(
+test.each(LANGUAGES.filter((one) => isAtLeast('release') || one === 'go'))(
   'a signature of the gRPC client for %s counts in the first time zone',
   async (language) => {
     const name = `zone-${language}`;
@@ -207,7 +207,8 @@ test.each(LANGUAGES.filter((one) => isSearch || one === 'go'))(
 test('no send is refused while tokens and certificates are replaced, and all end with the last', async () => {
   const lastMs = clock.nowMs + ROUNDS * ROUND_MS + MARGIN_MS;
   const producers: Awaited<ReturnType<typeof startProducer>>[] = [];
-  for (const row of isSearch ? ALL : IN_GATE) producers.push(await startProducer(row, lastMs));
+  const rows = isAtLeast('release') ? ALL : FEW;
+  for (const row of rows) producers.push(await startProducer(row, lastMs));
   const states = () => producers.map(({ name, state }) => ({ name, ...state() }));
   const sendOn = async (): Promise<void> => {
     const wanted = states().map(({ sent }) => sent + SENDS_A_STEP);

@@ -5,7 +5,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { homedir } from 'node:os';
 import { createInterface } from 'node:readline';
-import { isSearch } from '../form.ts';
+import { isAtLeast } from '../form.ts';
 import { endLater } from '../processes/leftovers.ts';
 
 export const CACHE = `${process.env['GANTRY_PEER_CACHE'] ?? `${homedir()}/.cache/gantry-peer`}/grpc`;
@@ -30,7 +30,7 @@ const programs = {
 export type Language = keyof typeof programs;
 /** Compiling the library for Rust takes five minutes, so only the long form uses it. */
 export const LANGUAGES = (Object.keys(programs) as Language[]).filter(
-  (language) => isSearch || language !== 'rust',
+  (language) => isAtLeast('release') || language !== 'rust',
 );
 
 /** A message as the library has shown it to the application. */

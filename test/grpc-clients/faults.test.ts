@@ -1,9 +1,9 @@
 /**
  * Servers fail while unmodified clients send and receive: no acknowledged message may be lost, and
- * message groups keep their order. GANTRY_FORM=search repeats each fault in more languages.
+ * message groups keep their order. The release level has more languages, and the search repeats each fault.
  */
 import { expect, test, vi } from 'vitest';
-import { isSearch } from '../form.ts';
+import { isAtLeast, isSearch } from '../form.ts';
 import { Scratch } from '../processes/scratch.ts';
 import { Cluster } from './cluster.ts';
 import { Driver, LANGUAGES, type Language } from './driver.ts';
@@ -12,9 +12,11 @@ import { POLLING, Topic } from './topic.ts';
 
 const TYPES = ['NORMAL', 'FIFO'] as const;
 const ROUNDS = isSearch ? Number(process.env['GANTRY_STRIKES'] ?? 3) : 1;
-const languages: readonly Language[] = isSearch ? ['java', 'go', 'python', 'node'] : ['java'];
+const languages: readonly Language[] = isAtLeast('release')
+  ? ['java', 'go', 'python', 'node']
+  : ['java'];
 /** Their failovers take a minute. */
-const liteLanguages: readonly Language[] = isSearch ? ['java'] : [];
+const liteLanguages: readonly Language[] = isAtLeast('release') ? ['java'] : [];
 /** By default, a message that was on its way during a fault returns after a minute. */
 const proxyOptions = isSearch
   ? {}

@@ -22,7 +22,6 @@ const GROUPS = {
 const KINDS = byForm<(keyof typeof GROUPS)[]>({
   quick: ['controllers'],
   gate: ['controllers', 'DLedger'],
-  search: ['controllers', 'DLedger'],
 });
 
 function writeManifest(kind: keyof typeof GROUPS): void {

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { decodeRecords } from '../../protocol/mod.ts';
-import { isSearch } from '../form.ts';
+import { isAtLeast } from '../form.ts';
 import type { BrokerPlace } from '../processes/broker-process.ts';
 import { DledgerGroup } from '../processes/dledger-group.ts';
 import { startBroker } from '../processes/gantry.ts';
@@ -26,7 +26,7 @@ const java = (place: BrokerPlace) => startJavaBroker(place, '-Xmx256m');
 const olderJava = (place: BrokerPlace) => startJavaBroker(place, '-Xmx256m', 'older');
 const RELEASES = [
   { release: '5.3', start: java },
-  ...(isSearch ? [{ release: '4.9', start: olderJava }] : []),
+  ...(isAtLeast('release') ? [{ release: '4.9', start: olderJava }] : []),
 ];
 
 /** Every acknowledged message, as `queue offset@log offset`. */

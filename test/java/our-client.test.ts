@@ -75,7 +75,7 @@ test('the Java broker delivers what is committed or checked, and matches the fil
 const releases = byForm<readonly Release[]>({
   quick: ['5.5.1'],
   gate: ['5.5.1'],
-  search: RELEASES,
+  release: RELEASES,
 });
 
 test.each(releases)('every kind of consumer works with the broker of %s', async (release) => {

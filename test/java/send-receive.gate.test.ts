@@ -1,6 +1,6 @@
 /** The acceptance programs of `clients/` against Gantry, through the unmodified Java client. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { isSearch } from '../form.ts';
+import { isAtLeast } from '../form.ts';
 import type { BrokerProcess } from '../processes/broker-process.ts';
 import { startBroker, startNameServer, writeServerCertificate } from '../processes/gantry.ts';
 import { peer } from '../processes/java.ts';
@@ -103,7 +103,7 @@ const runs = [
   ['5.5.1', 'ROCKETMQ'],
 ] as const;
 
-test.each(isSearch ? runs : runs.slice(0, 2))(
+test.each(isAtLeast('release') ? runs : runs.slice(0, 2))(
   'the Java client %s finds all it needs, with %s headers',
   async (release, serialization) => {
     const isJson = serialization === 'JSON';

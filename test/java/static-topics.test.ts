@@ -9,7 +9,7 @@ import {
   type TopicConfigAndQueueMapping,
   topicConfigAndQueueMapping,
 } from '../../protocol/bodies/mod.ts';
-import { isSearch } from '../form.ts';
+import { isAtLeast } from '../form.ts';
 import type { BrokerPlace, BrokerProcess } from '../processes/broker-process.ts';
 import { startBroker, startNameServer } from '../processes/gantry.ts';
 import { peer, startJavaBroker } from '../processes/java.ts';
@@ -31,7 +31,7 @@ const peers: [string, (place: BrokerPlace) => Promise<BrokerProcess>][] = [
 ];
 
 // Most of the time goes by waiting for the clients' new routes.
-test.each(isSearch ? peers : peers.slice(-1))(
+test.each(isAtLeast('release') ? peers : peers.slice(-1))(
   'queues move to a broker of %s and back: nothing is lost, and offsets keep their order',
   async (_name, startSecond) => {
     using scratch = new Scratch();

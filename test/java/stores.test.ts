@@ -5,7 +5,7 @@
 import { cpSync, mkdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
-import { isSearch } from '../form.ts';
+import { isAtLeast } from '../form.ts';
 import type { BrokerPlace, BrokerProcess } from '../processes/broker-process.ts';
 import { startBroker } from '../processes/gantry.ts';
 import { peer, startJavaBroker } from '../processes/java.ts';
@@ -62,7 +62,7 @@ describe('a store that Gantry wrote, with a metadata journal', () => {
   ] as const;
 
   // Other tests of the gate hand over stores after a clean stop.
-  test.each(isSearch ? ends : ends.slice(0, 2))(
+  test.each(isAtLeast('release') ? ends : ends.slice(0, 2))(
     'after %s: fits together and is served by RocketMQ %s',
     async (signal, release) => {
       using scratch = new Scratch();

@@ -3,7 +3,7 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { isSearch } from '../form.ts';
+import { isAtLeast } from '../form.ts';
 import { Running } from '../processes/running.ts';
 import { Scratch } from '../processes/scratch.ts';
 import { cloneInto, ownPath, run } from './clone.ts';
@@ -36,7 +36,7 @@ const forms = {
 } as const;
 
 /** To install from git, npm installs all tools and builds, which takes minutes. */
-const tried = Object.entries(forms).filter(([form]) => isSearch || form !== 'git');
+const tried = Object.entries(forms).filter(([form]) => isAtLeast('release') || form !== 'git');
 
 describe.each(tried)('what comes by %s', (form, source) => {
   const folder = join(scratch.path, form.replace(' ', '-'));

@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import { ADMIN, ClosedCluster, SERVERS } from '../fakes/closed-cluster.ts';
-import { isSearch } from '../form.ts';
+import { isAtLeast } from '../form.ts';
 import { Application, BROKER_SETTINGS } from '../teams/team.ts';
 import { repeatItems } from './extremes.ts';
 import { addressOf, findLeader, SERVED, type Served, usualRequest } from './usual-requests.ts';
@@ -97,7 +97,7 @@ test('a list with more items than a call has room for is served or refused', asy
     }
   });
   for (const [served, body] of cases.filter(
-    ([{ name }]) => isSearch || name === 'CONTROLLER_GET_SYNC_STATE_DATA',
+    ([{ name }]) => isAtLeast('release') || name === 'CONTROLLER_GET_SYNC_STATE_DATA',
   )) {
     for (const [start, end] of listsIn(body)) {
       const long =

@@ -17,7 +17,7 @@ import { readTree, root } from '../../tools/tree.ts';
 import { ADMIN, ClosedCluster, SERVERS } from '../fakes/closed-cluster.ts';
 import { metricsPageOf } from '../fakes/metrics-page.ts';
 import { PLANTED, plantBug, replaceMethod } from '../fakes/planted-bug.ts';
-import { isSearch } from '../form.ts';
+import { isAtLeast } from '../form.ts';
 import { Application, BROKER_SETTINGS } from '../teams/team.ts';
 import { addressOf, findLeader, SERVED, type Served, usualRequest } from './usual-requests.ts';
 
@@ -119,7 +119,7 @@ class Trial {
   #hits(name: string): boolean {
     const attempt = this.#attempt;
     if (attempt === undefined || attempt.hit !== undefined || this.#tried.has(name)) return false;
-    const isForEach = isSearch || this.#tried.size === 0 || name.startsWith('codec');
+    const isForEach = isAtLeast('release') || this.#tried.size === 0 || name.startsWith('codec');
     if (!isForEach && this.#triedByAny.has(name)) return false;
     // A restart is slow, and one is enough to name the request.
     if (this.#hasEnded && this.#fatal.has(name)) return false;
@@ -200,7 +200,7 @@ test('an exception fails its request, and ends the server only in a change of st
       if (served.name === 'HAND_OVER') await cluster.sleep(8000);
     }
     const ends = [...trial.ended.values()].flat().length;
-    if (isSearch) {
+    if (isAtLeast('release')) {
       console.log(`${SERVED.length} handlers: ${trial.contained} contained, ${ends} fatal`);
     }
     expect(trial.contained).toBeGreaterThan(2 * SERVED.length);

@@ -13,7 +13,7 @@ import {
   ScaledCluster,
   textsIn,
 } from '../../../test/fakes/operator/scaled-cluster.ts';
-import { byForm, firstSeed, form } from '../../../test/form.ts';
+import { byForm, firstSeed, isAtLeast } from '../../../test/form.ts';
 import { brokerSetReconciler } from '../reconciler.ts';
 
 const reconciler = brokerSetReconciler(BROKER_KEYS);
@@ -118,9 +118,9 @@ const step = fc.constantFrom<number | string>(1, 2, 3, 'send', 'send', 'early', 
 const SETTINGS = ['enableLmq=true'];
 const NIGHTLY = [2, 'late', 'send', 'send', 'early'];
 
-/** The long form kills the operator in the runs that have as many steps as the example. */
+/** The release level kills the operator in the runs that have as many steps as the example. */
 const operatorFor = ({ length }: readonly unknown[]) =>
-  form === 'search' && length === NIGHTLY.length ? dying(reconciler) : reconciler;
+  isAtLeast('release') && length === NIGHTLY.length ? dying(reconciler) : reconciler;
 
 test.each(Object.entries(KINDS))(
   'scaling loses no message for any consumer group: %s',

@@ -9,7 +9,7 @@ import {
   dying,
   ScaledCluster,
 } from '../../../test/fakes/operator/scaled-cluster.ts';
-import { form } from '../../../test/form.ts';
+import { form, isAtLeast } from '../../../test/form.ts';
 import { type KubeObject, resources } from '../../kube/mod.ts';
 import { topicReconciler } from '../../topic/reconciler.ts';
 import { brokerSetReconciler } from '../reconciler.ts';
@@ -161,7 +161,7 @@ const CASES: Record<string, (it: ScaledCluster) => Promise<void>> = {
 };
 
 test.each(Object.entries(CASES).slice(0, form === 'quick' ? 1 : undefined))('%s', (_name, body) =>
-  ScaledCluster.run(form === 'search' ? dying(reconciler) : reconciler, [], async (it) => {
+  ScaledCluster.run(isAtLeast('release') ? dying(reconciler) : reconciler, [], async (it) => {
     await body(it);
     expect(it.kube.events.join()).not.toContain('does not get the readers');
   }),

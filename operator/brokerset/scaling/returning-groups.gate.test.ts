@@ -9,7 +9,7 @@ import {
   dying,
   ScaledCluster,
 } from '../../../test/fakes/operator/scaled-cluster.ts';
-import { form } from '../../../test/form.ts';
+import { form, isAtLeast } from '../../../test/form.ts';
 import { type KubeObject, resources } from '../../kube/mod.ts';
 import { brokerSetReconciler } from '../reconciler.ts';
 
@@ -50,7 +50,7 @@ async function deleteTopic(it: ScaledCluster, topic: string): Promise<void> {
 }
 
 test('discarded topics and consumer groups do not return, and an event names them', () =>
-  ScaledCluster.run(form === 'search' ? dying(reconciler) : reconciler, [], async (it) => {
+  ScaledCluster.run(isAtLeast('release') ? dying(reconciler) : reconciler, [], async (it) => {
     for (const topic of ['orders', 'kept']) await it.putTopic(topic);
     await new PopClient(it.callerOf('it-0')).pop();
     await it.scale(2);
@@ -69,7 +69,7 @@ test('discarded topics and consumer groups do not return, and an event names the
     expect(await it.writable()).toEqual(['it-0']);
     await it.scale(2, 'it', approval(it, 'discard'));
     // After a kill between two deletions, the rest needs its own approval.
-    if (form === 'search') await it.scale(2, 'it', approval(it, 'discard'));
+    if (isAtLeast('release')) await it.scale(2, 'it', approval(it, 'discard'));
     expect(await it.writable()).toEqual(['it-0', 'it-1']);
     expect(await topicsAt(it, RETURNING)).toEqual(['kept']);
     expect(await it.access.groups(RETURNING)).toEqual([]);
@@ -99,7 +99,7 @@ test('a person decides about unread messages, also when a whole set returns', ()
   }));
 
 test('groups that a new installation lacks run until their messages are read', () =>
-  ScaledCluster.run(form === 'search' ? dying(reconciler) : reconciler, [], async (it) => {
+  ScaledCluster.run(isAtLeast('release') ? dying(reconciler) : reconciler, [], async (it) => {
     await it.putTopic('orders');
     await new PopClient(it.callerOf('it-0')).pop();
     await it.scale(2);

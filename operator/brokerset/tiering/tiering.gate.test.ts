@@ -4,7 +4,7 @@ import { DirectAdmin } from '../../../client/mod.ts';
 import { annotations } from '../../../manifest/mod.ts';
 import { sleep } from '../../../runtime/mod.ts';
 import { at, BROKER_KEYS, ScaledCluster } from '../../../test/fakes/operator/scaled-cluster.ts';
-import { isSearch } from '../../../test/form.ts';
+import { isAtLeast } from '../../../test/form.ts';
 import { resources } from '../../kube/mod.ts';
 import { brokerSetReconciler } from '../reconciler.ts';
 
@@ -105,7 +105,7 @@ const DELETIONS = [
   ['Delete', true, 'its brokers could not delete them'],
 ] as const;
 
-test.each(DELETIONS.slice(0, isSearch ? undefined : 2))(
+test.each(DELETIONS.slice(0, isAtLeast('release') ? undefined : 2))(
   'a deleted set with whenDeleted: %s, a failing bucket: %s',
   (whenDeleted, fails, why) =>
     withHistory(

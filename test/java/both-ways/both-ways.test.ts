@@ -1,7 +1,7 @@
 /** A store goes from RocketMQ to Gantry and back, with all that `features.ts` leaves in it. */
 import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { isSearch } from '../../form.ts';
+import { isAtLeast } from '../../form.ts';
 import { startBroker } from '../../processes/gantry.ts';
 import { startJavaBroker } from '../../processes/java.ts';
 import { Scratch } from '../../processes/scratch.ts';
@@ -43,7 +43,7 @@ const turns: readonly Turn[] = [
   { isJava: true, leaves: () => false, end: 'SIGKILL' },
 ];
 
-test.each(isSearch ? tours : tours.slice(0, 1))(
+test.each(isAtLeast('release') ? tours : tours.slice(0, 1))(
   'each broker serves what the one before has left: RocketMQ $release with $options',
   async ({ release, options }) => {
     using scratch = new Scratch();

@@ -1,7 +1,7 @@
 /** Keys that only the compacted files have go from broker to broker, also from a killed RocketMQ. */
 import { existsSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { isSearch } from '../../form.ts';
+import { isAtLeast } from '../../form.ts';
 import { startBroker } from '../../processes/gantry.ts';
 import { startNewerBroker } from '../../processes/java.ts';
 import { Scratch } from '../../processes/scratch.ts';
@@ -27,13 +27,13 @@ test('each broker has all keys of those before it, without their log', async () 
     options: { ...options, brokerName: 'broker-a', brokerFastFailureEnable: false },
   };
   const newest = new Map<string, number>();
-  for (const [turn, { start, signal }] of stays.slice(0, isSearch ? 4 : 2).entries()) {
+  for (const [turn, { start, signal }] of stays.slice(0, isAtLeast('release') ? 4 : 2).entries()) {
     await using broker = await start(place);
     using wire = await Wire.connect(broker.address);
     await expectKeys(wire, newest);
     await sendKeys(wire, `first${turn}`, newest);
     await expectCompacted(wire, newest);
-    if (isSearch && turn === 1) await expireFirstFile(wire, broker.storeFolder);
+    if (isAtLeast('release') && turn === 1) await expireFirstFile(wire, broker.storeFolder);
     await sendKeys(wire, `last${turn}`, newest);
     await broker.process.stop(signal);
   }

@@ -6,7 +6,7 @@
 import { expect, test } from 'vitest';
 import { brokerRequests, nameServerRequests } from '../../../protocol/mod.ts';
 import { brokerRequestStates } from '../../../tools/served-requests.ts';
-import { firstSeed, isSearch, ownPart } from '../../form.ts';
+import { firstSeed, isAtLeast, isSearch, ownPart } from '../../form.ts';
 import { isNewerRequest, RELEASES, type Release } from '../releases.ts';
 import { compareSequences } from './compare.ts';
 import { checkExamples } from './examples.ts';
@@ -59,10 +59,10 @@ const LONG_MS = 6 * 3_600_000;
 const all = ownPart(RELEASES).flatMap((release) =>
   (['nameserver', 'broker'] as const).map((server) => ({ server, release })),
 );
-/** The short form takes each server from another release. */
+/** The gate takes each server from another release. */
 const pairs = all.filter(({ server, release }) => {
   if (chosen !== undefined) return release === chosen;
-  return isSearch || (server === 'broker') === (release === '5.5.1');
+  return isAtLeast('release') || (server === 'broker') === (release === '5.5.1');
 });
 if (pairs.length === 0) throw new Error(`GANTRY_COMPARE_PEER is not ${RELEASES.join(' or ')}`);
 

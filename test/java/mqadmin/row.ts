@@ -2,7 +2,7 @@
 import { isSearch } from '../../form.ts';
 import type { Release } from '../releases.ts';
 
-/** The release of the tool and its clients. The long form takes the one that the gate leaves out. */
+/** The release of the tool and its clients. The search takes the other one. */
 export const release: Release = isSearch ? '5.3.3' : '5.5.1';
 /** Its name in the output. */
 export const CLIENT_VERSION: string = `V${release.replaceAll('.', '_')}`;

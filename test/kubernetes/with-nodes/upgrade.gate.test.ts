@@ -40,7 +40,7 @@ const PREVIOUS = '0.3.0';
 const RELEASES = byForm<EarlierRelease[]>({
   quick: ['0.3.0'],
   gate: ['0.3.0'],
-  search: ['0.3.0', '0.2.0', '0.1.0'],
+  release: ['0.3.0', '0.2.0', '0.1.0'],
 });
 
 let shop: ClosedShop;

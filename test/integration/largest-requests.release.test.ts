@@ -17,7 +17,7 @@ import {
   operations,
   SERVICE_PATH,
 } from '../../proxy/mod.ts';
-import { byForm, isSearch } from '../form.ts';
+import { byForm, isAtLeast, isSearch } from '../form.ts';
 import { jsonShapes, type Shape } from '../largest/json-shapes.ts';
 import { grpcShapes, httpShapes } from '../largest/proxy-shapes.ts';
 import {
@@ -92,7 +92,9 @@ async function throwAt(host: string, port: number, bytes: Buffer): Promise<void>
   await new Promise((resolve) => socket.end(bytes).resume().on('close', resolve));
 }
 
-describe.each(isSearch ? [false, true] : [false])('remoting, with users: %s', (isSecured) => {
+const SECURED = isAtLeast('release') ? [false, true] : [false];
+
+describe.each(SECURED)('remoting, with users: %s', (isSecured) => {
   test.for(['nameserver', 'controller', 'broker', 'proxy', 'dledger', 'container'] as const)(
     '%s',
     { timeout: TEST_MS },

@@ -20,6 +20,8 @@ export interface Violation extends Finding {
 
 /** How far the clocks of two processes may differ. */
 const SKEW_MS = 5;
+/** After a disturbance, clients may wait this long for a new route, a lock or a hidden message. */
+export const RECOVERY_MS = 60_000;
 /** A group is stuck if a message has waited for this long. Clients' own timers are shorter. */
 export const STUCK_MS = 100_000;
 
@@ -33,8 +35,8 @@ const rules = {
   *late(history) {
     for (const debt of history.debts) {
       const { withinMs } = debt.subscription.first;
-      if (withinMs === undefined || debt.delivery === undefined) continue;
-      const waitedMs = longestCalmMs(history, debt.dueMs, debt.delivery.atMs);
+      if (withinMs === undefined || debt.attempt === undefined) continue;
+      const waitedMs = longestCalmMs(history, debt.dueMs, debt.attempt.atMs);
       if (waitedMs > withinMs) yield findingOf(debt, `waited ${Math.round(waitedMs)} ms`);
     }
   },
@@ -95,6 +97,13 @@ const rules = {
         const isWanted = members.some((it) => it.topic === send.topic && wants(it, send));
         if (!isWanted) yield about(message, `came to ${group}, which does not want it`);
       }
+    }
+  },
+
+  *'stranger served'({ messages }) {
+    for (const message of messages.values()) {
+      const isServed = message.acknowledged !== undefined || message.deliveries.length > 0;
+      if (message.send.isForbidden && isServed) yield about(message, 'was stored');
     }
   },
 
@@ -219,10 +228,10 @@ function listDelivered({ messages }: History, { first, endMs }: Subscription): M
 /** What had waited for `waitedMs` when the question was asked, and still waited at the answer. */
 function listWaiting(history: History, answer: EventOf<'reported'>, waitedMs: number): Debt[] {
   return history.debts.filter(
-    ({ subscription, dueMs, delivery, message }) =>
+    ({ subscription, dueMs, attempt, message }) =>
       subscription.first.group === answer.group &&
       dueMs + waitedMs < answer.askedMs &&
-      (delivery?.atMs ?? Infinity) > answer.atMs &&
+      (attempt?.atMs ?? Infinity) > answer.atMs &&
       !history.mayBeGone(message, answer.atMs),
   );
 }
@@ -233,7 +242,7 @@ function longestCalmMs(history: History, fromMs: number, untilMs: number): numbe
   const disturbances = history.all('disturbed').toSorted((a, b) => a.askedMs - b.askedMs);
   for (const { askedMs, atMs } of disturbances) {
     longestMs = Math.max(longestMs, Math.min(askedMs, untilMs) - calmFromMs);
-    calmFromMs = Math.max(calmFromMs, atMs);
+    calmFromMs = Math.max(calmFromMs, atMs + RECOVERY_MS);
   }
   return Math.max(longestMs, untilMs - calmFromMs);
 }

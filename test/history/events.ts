@@ -26,6 +26,8 @@ export interface Send {
   readonly dueMs?: number | undefined;
   /** The client promises to store it in one place only. */
   readonly isOnce?: boolean | undefined;
+  /** Its sender has no right to send it. */
+  readonly isForbidden?: boolean | undefined;
 }
 
 /** For a transaction: the application has decided to commit it. */
@@ -56,7 +58,7 @@ export interface Subscribed {
   /** By default all. */
   readonly tags?: readonly string[] | undefined;
   readonly isOrdered?: boolean | undefined;
-  /** While there is no fault, no message may take longer. */
+  /** No message may take longer, once the cluster has had time to recover from a disturbance. */
   readonly withinMs?: number | undefined;
 }
 
@@ -74,6 +76,8 @@ export interface Delivered {
   readonly member?: string | undefined;
   /** Absent for a retry, which has another place. */
   readonly place?: Place | undefined;
+  /** The handler has failed, so the message must come again. */
+  readonly hasFailed?: boolean | undefined;
 }
 
 /** An administrator has asked for `state`, which is `absent` for a deletion. */

@@ -14,11 +14,12 @@ export interface Figures {
 
 export function figuresOf(history: History): Figures {
   const messages = [...history.messages.values()];
-  const firsts = new Set(history.all('delivered').map(({ id, group }) => `${group} ${id}`));
+  const done = history.all('delivered').filter(({ hasFailed }) => !hasFailed);
+  const firsts = new Set(done.map(({ id, group }) => `${group} ${id}`));
   return {
     acknowledged: history.all('acknowledged').length,
     refused: history.all('refused').length,
-    duplicates: history.all('delivered').length - firsts.size,
+    duplicates: done.length - firsts.size,
     longestSendMs: longest(
       messages.map((it) => (it.acknowledged ?? it.refused ?? it.send).atMs - it.send.atMs),
     ),

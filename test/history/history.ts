@@ -24,7 +24,9 @@ export interface Debt {
   readonly subscription: Subscription;
   /** From when on it could be delivered. */
   readonly dueMs: number;
-  /** The first one. */
+  /** The first delivery. */
+  readonly attempt: EventOf<'delivered'> | undefined;
+  /** The first one at which the handler has not failed. */
   readonly delivery: EventOf<'delivered'> | undefined;
 }
 
@@ -111,14 +113,18 @@ export class History {
       if (refused?.isNotStored || (first.from === 'last' && send.atMs <= first.atMs)) return false;
       return staying.some((member) => wants(member, send) && knew(members, member, send));
     };
-    return [...this.messages.values()].filter(isOwed).map((message) => ({
-      message,
-      subscription,
-      dueMs: Math.max(message.acknowledged.atMs, message.send.dueMs ?? 0, first.atMs),
-      delivery: message.deliveries.find(
+    return [...this.messages.values()].filter(isOwed).map((message) => {
+      const own = message.deliveries.filter(
         ({ group, atMs }) => group === first.group && atMs >= (first.askedMs ?? -Infinity),
-      ),
-    }));
+      );
+      return {
+        message,
+        subscription,
+        dueMs: Math.max(message.acknowledged.atMs, message.send.dueMs ?? 0, first.atMs),
+        attempt: own[0],
+        delivery: own.find(({ hasFailed }) => !hasFailed),
+      };
+    });
   }
 }
 

@@ -1,0 +1,55 @@
+/** What an application needs of a client library. Each kind of client is one row of `clients.ts`. */
+import type { Credentials } from '../../protocol/mod.ts';
+import type { Runtime } from '../../runtime/mod.ts';
+import type { Place } from '../history/events.ts';
+
+/** How clients reach a cluster. */
+export interface Access {
+  readonly runtime: Runtime;
+  readonly nameServers: readonly string[];
+  /** `host:port`, for gRPC and HTTP. */
+  readonly proxies?: readonly string[];
+  readonly credentials?: Credentials | undefined;
+}
+
+export interface Outgoing {
+  readonly topic: string;
+  readonly body: string;
+  readonly key?: string | undefined;
+  readonly tag?: string | undefined;
+  readonly delayMs?: number | undefined;
+}
+
+export type Outcome =
+  | { readonly isAcknowledged: true; readonly place?: Place | undefined }
+  | { readonly isAcknowledged: false; readonly isNotStored: boolean; readonly reason: string };
+
+export interface ProducingClient {
+  /** Never rejects. */
+  send(message: Outgoing): Promise<Outcome>;
+  close(): Promise<void>;
+}
+
+export interface Membership {
+  readonly group: string;
+  readonly topic: string;
+  readonly from: 'first' | 'last';
+  /** By default all. */
+  readonly tags?: readonly string[] | undefined;
+  readonly isOrdered?: boolean | undefined;
+}
+
+/** Resolves with whether the message is done. Otherwise it must come again. */
+export type Handler = (body: string, place?: Place) => Promise<boolean>;
+
+export interface ConsumingClient {
+  close(): Promise<void>;
+}
+
+export function expressionOf({ tags }: Membership): string {
+  return tags?.join('||') ?? '*';
+}
+
+export function refusal(reason: unknown, isNotStored: boolean): Outcome {
+  return { isAcknowledged: false, isNotStored, reason: String(reason) };
+}

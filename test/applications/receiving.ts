@@ -1,0 +1,48 @@
+/** An application that is a member of a consumer group, and writes what it gets. */
+import { sleep } from '../../runtime/mod.ts';
+import type { Write } from '../history/events.ts';
+import type { Access, ConsumingClient, Handler, Membership } from './client.ts';
+import { type ConsumerName, consumerKinds } from './clients.ts';
+
+export interface ReceivingPlan extends Membership {
+  readonly kind: ConsumerName;
+  /** Unique in the history. */
+  readonly member: string;
+  readonly withinMs?: number | undefined;
+  /** Its handler is sometimes slow, and sometimes fails at a message that this member has not seen. */
+  readonly isMoody?: boolean | undefined;
+}
+
+const SLOW = { oneIn: 25, msMax: 3000 };
+const FAILS_ONE_IN = 25;
+
+/**
+ * Resolves when the member has started. Closing it writes that it has left, so a run that wants its
+ * messages judged takes its history before that.
+ */
+export async function startReceiving(
+  access: Access,
+  plan: ReceivingPlan,
+  write: Write,
+): Promise<ConsumingClient> {
+  const { clock, random } = access.runtime;
+  const { group, member, topic, from, tags, isOrdered, withinMs, isMoody } = plan;
+  const failed = new Set<string>();
+  const handle: Handler = async (body, place) => {
+    const [id = ''] = body.split(' ', 1);
+    if (isMoody && random.below(SLOW.oneIn) === 0) await sleep(clock, random.below(SLOW.msMax));
+    const hasFailed = isMoody && !failed.has(id) && random.below(FAILS_ONE_IN) === 0;
+    if (hasFailed) failed.add(id);
+    write({ type: 'delivered', id, group, member, place, ...(hasFailed && { hasFailed }) });
+    return !hasFailed;
+  };
+  const askedMs = clock.wallMs();
+  const client = await consumerKinds[plan.kind].start(access, plan, handle);
+  write({ type: 'subscribed', group, member, topic, from, askedMs, tags, isOrdered, withinMs });
+  return {
+    async close() {
+      await client.close();
+      write({ type: 'left', member });
+    },
+  };
+}

@@ -92,8 +92,7 @@ export function startGrpcConsumer(
       if (isDone) await call('AckMessage', { group, topic, entries: [systemProperties] });
       else if (membership.isOrdered) break;
     }
-    const code = answers.find(({ status }) => status !== undefined)?.status?.code;
-    return code === STATUS.ok || code === STATUS.noMessage;
+    return answers.some(({ status }) => [STATUS.ok, STATUS.noMessage].includes(status.code));
   });
 }
 

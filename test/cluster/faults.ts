@@ -20,6 +20,8 @@ export interface Fault {
   readonly fits?: (spec: ClusterSpec, group: GroupSpec) => boolean;
   /** The builder must have `cut`. */
   readonly needsLinks?: true;
+  /** No client may have to wait because of it. */
+  readonly isHarmless?: true;
   readonly strike: (target: Target) => Promise<void>;
 }
 
@@ -96,6 +98,7 @@ const table = {
   'proxy frozen': { fits: hasProxies, strike: (target) => freeze(target, anyOf(target, 'proxy')) },
   'broker group of the standby killed, and its name servers restarted': {
     fits: hasStandby,
+    isHarmless: true,
     async strike(target) {
       const standby = atStandby(target);
       await kill(brokersOf(standby));
@@ -105,6 +108,7 @@ const table = {
   'sites cut off from each other': {
     fits: hasStandby,
     needsLinks: true,
+    isHarmless: true,
     strike: (it) => separate(it, allOf(it, 'broker'), namesOf(allOf(atStandby(it), 'broker'))),
   },
   'rolling restart': {

@@ -113,6 +113,8 @@ export interface Disturbed {
   readonly askedMs: number;
   /** The guarantees allow it to lose what was acknowledged from this time until the event. */
   readonly losesFromMs?: number | undefined;
+  /** It has removed messages that all groups had read. A later group need not get any older one. */
+  readonly removesRead?: boolean | undefined;
 }
 
 export type Happening =

@@ -107,10 +107,12 @@ export class History {
     const { first, members } = subscription;
     const gone = new Set(this.all('left').map(({ member }) => member));
     const staying = members.filter(({ member }) => !gone.has(member));
+    const removal = this.all('disturbed').findLast((it) => it.removesRead && it.atMs <= first.atMs);
+    const beginMs = first.from === 'last' ? first.atMs : (removal?.atMs ?? -Infinity);
     const isOwed = (message: Message): message is AcknowledgedMessage => {
       const { send, acknowledged, refused } = message;
       if (send.topic !== first.topic || acknowledged === undefined) return false;
-      if (refused?.isNotStored || (first.from === 'last' && send.atMs <= first.atMs)) return false;
+      if (refused?.isNotStored || send.atMs <= beginMs) return false;
       return staying.some((member) => wants(member, send) && knew(members, member, send));
     };
     return [...this.messages.values()].filter(isOwed).map((message) => {

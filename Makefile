@@ -6,7 +6,7 @@ STAMP := node_modules/.current
 PAGE := dist/dashboard/index.html
 
 .DEFAULT_GOAL := help
-.PHONY: help install install-s3 install-network install-clients install-kubernetes install-gitops install-long up down test coverage test-long test-packages test-java test-browser compare fuzz lives fleet chaos soak power-cuts test-kubernetes campaign check bench bench-smoke image release
+.PHONY: help install install-s3 install-network install-clients install-kubernetes install-gitops install-release up down test coverage test-release search test-packages test-java test-browser compare fuzz lives fleet chaos soak power-cuts test-kubernetes campaign check bench bench-smoke image release
 
 help: ## this text
 	@sed -n 's/^\([a-z-]*\):.*## /  make \1 — /p' $(MAKEFILE_LIST)
@@ -27,23 +27,24 @@ up: $(STAMP) $(PAGE) ## a local cluster from examples/quickstart.yaml
 down: $(STAMP) ## stops that cluster; its data stays
 	@bin/gantry down --name quickstart
 
-test: $(STAMP) ## the quick form of unit, architecture, integration and simulation tests
+test: $(STAMP) ## the quick level: the tests for each edit (at most 2 minutes)
 	@npm test -- $(ARGS)
 
-coverage: $(STAMP) install-s3 ## which share of each component these tests run
-	@GANTRY_FORM=gate npm test -- --coverage
-	@npm run --silent coverage
-
-check: ## the gate: everything a change must pass (needs root)
+check: ## the gate: everything a change must pass (needs root; at most 35 minutes)
 	@bash .ci/run
 
-test-long: $(STAMP) ## the long form, in shards; continues with what has not passed (ARGS='--table', ARGS='SHARD…', SEED=n)
-	@npm run -s test:long -- $(ARGS)
+test-release: $(STAMP) ## the release level; continues with what has not passed on this commit (needs root; at most 4 hours; ARGS=--table)
+	@npm run -s test:release -- $(ARGS)
 
-install-long: install-s3 install-clients install-gitops
-	@GANTRY_FORM=release test/java/install
-	@test/grpc-clients/install rust
-	@test/opentelemetry/install
+search: $(STAMP) ## looks for faults with new seeds (needs root; two hours; ARGS='--minutes 30 lives fuzz')
+	@npm run -s search -- $(ARGS)
+
+coverage: $(STAMP) install-s3 ## which share of each component the gate's unit and integration tests run
+	@GANTRY_FORM=gate npm test -- --coverage --exclude 'simulation/**'
+	@npm run --silent coverage
+
+install-release: $(STAMP) install-s3 install-network install-clients install-gitops image
+	@npx node test/processes/earlier-release.ts
 	@tools/promtool source >/dev/null
 	@tools/prometheus >/dev/null
 	@test/browser/install
@@ -57,9 +58,11 @@ install-network:
 	@bash -c '. test/toolchains.sh && need_packages iproute2 iptables'
 
 install-clients:
-	@test/java/install
+	@GANTRY_FORM=release test/java/install
 	@test/clients/install
 	@test/grpc-clients/install
+	@test/grpc-clients/install rust
+	@test/opentelemetry/install
 
 install-kubernetes:
 	@test/kubernetes/install
@@ -69,16 +72,15 @@ install-gitops: install-kubernetes
 	@test/gitops/program >/dev/null
 
 test-packages: $(STAMP) ## the README from its first line, and the package where it is installed
-	@npm run test:packages
+	@GANTRY_FORM=release npm run test:packages
 
-test-java: $(STAMP) install-clients ## against the real Java RocketMQ, and clients in Java, Go, Python and Node
-	@test/opentelemetry/install
-	@npm run test:java
+test-java: $(STAMP) install-clients ## against the real Java RocketMQ, and clients in Java, Go, Python, Node and Rust
+	@GANTRY_FORM=release npm run test:java
 
 test-browser: $(STAMP) ## the dashboard in Chromium, on real clusters with real clients
 	@test/java/install
 	@test/browser/install
-	@npm run test:browser
+	@GANTRY_FORM=release npm run test:browser
 
 compare: $(STAMP) ## a hundred thousand requests to the Java servers and to ours (SEED=n, PEER=5.3.3, ANSWERS=n)
 	@test/java/install
@@ -104,11 +106,10 @@ soak: $(STAMP) install-network ## a secured cluster with all kinds of messages a
 power-cuts: $(STAMP) ## a broker on ext4 loses power 100 times in each flush mode (needs root; ARGS='--cuts 10 Sync')
 	@npm run -s power-cuts -- $(ARGS)
 
-test-kubernetes: $(STAMP) install-gitops ## the operator on a real Kubernetes (needs root)
-	@npm run image
-	@npm run test:kubernetes-api
-	@npm run test:gitops
-	@npm run test:kubernetes-nodes
+test-kubernetes: $(STAMP) install-release ## the operator on a real Kubernetes (needs root)
+	@GANTRY_FORM=release npm run test:kubernetes-api
+	@GANTRY_FORM=release npm run test:gitops
+	@GANTRY_FORM=release npm run test:kubernetes-nodes
 
 campaign: $(STAMP) ## the operator killed at every call, every field changed (one to two hours)
 	@test/kubernetes/install

@@ -1,12 +1,13 @@
 /**
- * The kinds of tests, by where they are: `vitest run --project unit store` runs the unit tests of a
- * folder. `test/form.ts` chooses how long they run.
+ * How each kind of test runs. `test/levels/projects.ts` says which files it has, and `test/form.ts`
+ * chooses the level.
  */
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { parseCLI } from 'vitest/node';
-import { byForm, type Form, forms, isAtLeast } from './test/form.ts';
-import { LongestFirst } from './test/longest-first.ts';
+import { byForm, form } from './test/form.ts';
+import { LivesFirst } from './test/levels/lives-first.ts';
+import { type Project, patternsOf } from './test/levels/projects.ts';
 import { layers } from './tools/architecture.ts';
 
 // Workers and the programs that they start keep compiled code between runs.
@@ -15,21 +16,8 @@ process.env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, 'node_modules/.c
 const components = layers.flat().join(',');
 const namesPaths = parseCLI(['vitest', ...process.argv.slice(2)]).filter.length > 0;
 
-/**
- * The test files in some folders, up to the level of this run. A file without the suffix of a level
- * has the level `usual`. A run that names paths gets their files of all levels.
- */
-function filesIn(folders: readonly string[], usual: Form) {
-  const isRun = (level: Form): boolean => namesPaths || isAtLeast(level);
-  const endings = [...forms.filter(isRun).map((it) => `*.${it}`), ...(isRun(usual) ? ['*'] : [])];
-  return {
-    include: folders.flatMap((folder) => endings.map((ending) => `${folder}/${ending}.test.ts`)),
-    exclude: [
-      '**/node_modules/**',
-      ...forms.filter((it) => !isRun(it)).map((it) => `**/*.${it}.test.ts`),
-    ],
-  };
-}
+/** A run that names paths gets their files of all levels. */
+const project = (name: Project) => ({ name, ...patternsOf(name, namesPaths ? 'search' : form) });
 
 const common = {
   setupFiles: ['test/seeded.ts'],
@@ -64,8 +52,8 @@ const inProcess = {
   hookTimeout: 120_000,
 };
 
-/** In the gate, simulations and their hooks get only the processor time that other tests leave. */
-const simulationTimeout = byForm({ quick: 120_000, gate: 3_600_000, search: 3_600_000 });
+/** Above `quick`, simulations and their hooks get only the processor time that other tests leave. */
+const simulationTimeout = byForm({ quick: 120_000, gate: 3_600_000 });
 
 const withProcesses = {
   ...common,
@@ -86,7 +74,7 @@ const env = { PEER_QUICK_START: 'yes' };
 export default defineConfig({
   test: {
     experimental: common.experimental,
-    sequence: { sequencer: LongestFirst },
+    sequence: { sequencer: LivesFirst },
     // The main process has little to do, so no core is left to it alone.
     maxWorkers: '100%',
     coverage: {
@@ -101,29 +89,21 @@ export default defineConfig({
       {
         test: {
           ...inProcess,
-          name: 'unit',
-          ...filesIn([`{${components},tools,bench}/**`], 'quick'),
+          ...project('unit'),
         },
       },
       {
         test: {
           ...inProcess,
-          name: 'architecture',
+          ...project('architecture'),
           // The memory bound of fuzzed parsers is slow with much garbage, so it is freed as usual.
           execArgv: workerFlags,
-          ...filesIn(
-            ['test', 'test/{contract,outside-programs,servers,shards,sign-in,soak,wire}/**'],
-            'quick',
-          ),
         },
       },
       {
         test: {
           ...inProcess,
-          name: 'simulation',
-          ...filesIn(['simulation/**'], 'quick'),
-          ...(!namesPaths &&
-            !isAtLeast('gate') && { exclude: ['simulation/scenarios/**', '**/*.gate.test.ts'] }),
+          ...project('simulation'),
           testTimeout: simulationTimeout,
           hookTimeout: simulationTimeout,
         },
@@ -131,8 +111,7 @@ export default defineConfig({
       {
         test: {
           ...withProcesses,
-          name: 'integration',
-          ...filesIn(['test/integration/**'], 'gate'),
+          ...project('integration'),
           testTimeout: 120_000,
           hookTimeout: 120_000,
         },
@@ -140,9 +119,8 @@ export default defineConfig({
       {
         test: {
           ...withProcesses,
-          name: 'java',
+          ...project('java'),
           env,
-          ...filesIn(['test/{java,clients,grpc-clients,chaos}/**'], 'release'),
           // These tests mostly wait for timers. The search measures outages, so there they run alone.
           maxConcurrency: 100,
           maxWorkers: byForm({ quick: 4, gate: 4, search: 1 }),
@@ -154,9 +132,8 @@ export default defineConfig({
         // Chromium, Java clients and a replicated cluster need the whole machine.
         test: {
           ...withProcesses,
-          name: 'browser',
+          ...project('browser'),
           env,
-          ...filesIn(['test/browser/**'], 'release'),
           fileParallelism: false,
           testTimeout: 300_000,
           hookTimeout: 300_000,
@@ -166,8 +143,7 @@ export default defineConfig({
         // Installs packages, and takes the ports that the README names.
         test: {
           ...withProcesses,
-          name: 'packages',
-          ...filesIn(['test/packages/**'], 'release'),
+          ...project('packages'),
           fileParallelism: false,
           testTimeout: 120_000,
           hookTimeout: 600_000,
@@ -176,8 +152,7 @@ export default defineConfig({
       {
         test: {
           ...onKubernetes,
-          name: 'kubernetes-api',
-          ...filesIn(['test/kubernetes/{with-api-server,campaigns}/**'], 'release'),
+          ...project('kubernetes-api'),
           maxWorkers: byForm({ quick: 3, gate: 3, search: 2 }),
           // Longer than `until` waits on an overloaded machine, because its error says more.
           testTimeout: 400_000,
@@ -185,11 +160,10 @@ export default defineConfig({
         },
       },
       {
-        // The libraries of Argo CD, Flux and OLM compile for seven minutes, too long for the gate.
+        // The libraries of Argo CD, Flux and OLM compile for seven minutes.
         test: {
           ...onKubernetes,
-          name: 'gitops',
-          ...filesIn(['test/gitops/**'], 'release'),
+          ...project('gitops'),
           testTimeout: 120_000,
           hookTimeout: 120_000,
         },
@@ -197,9 +171,8 @@ export default defineConfig({
       {
         test: {
           ...onKubernetes,
-          name: 'kubernetes-nodes',
+          ...project('kubernetes-nodes'),
           env,
-          ...filesIn(['test/kubernetes/with-nodes/**'], 'release'),
           fileParallelism: false,
           testTimeout: 600_000,
           hookTimeout: 600_000,

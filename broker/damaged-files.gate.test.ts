@@ -87,7 +87,7 @@ const stores = [
   ['stopped', stopped],
   ['killed', killed],
 ] as const;
-/** The quick form tries a sample of the rows, on the store that needs recovery. */
+/** The quick level tries a sample of the rows, on the store that needs recovery. */
 const triedStores = form === 'quick' ? stores.slice(-1) : stores;
 const triedRows = rows.filter((_, index) => form !== 'quick' || index % 3 === 0);
 

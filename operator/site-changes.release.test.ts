@@ -1,4 +1,4 @@
-/** The rarer changes of a cluster with two sites. Only in the long form. */
+/** The rarer changes of a cluster with two sites. */
 import { expect, test } from 'vitest';
 import { OperatedSites } from '../test/sites/operated-sites.ts';
 import { resources } from './kube/mod.ts';

@@ -40,7 +40,7 @@ test.each(slices({ quick: 300, gate: 300, search: 20_000 }, 1000))(
   },
 );
 
-/** The search begins at a seed that is known to find the defect; the long form begins anywhere. */
+/** It begins at a seed that is known to find the defect, but anywhere in the search. */
 test.each<[Defect, number, RegExp]>([
   ['forgets its vote', 519, /both lead|applies/],
   ['answers before it saves', 2028, /applies|both lead|agree|one leader/],

@@ -1,15 +1,15 @@
 /**
- * Which seeds a test runs. Each form of the tests has its own number of them. `SEED=17 SEEDS=1`
+ * Which seeds a test runs. Each level of the tests has its own number of them. `SEED=17 SEEDS=1`
  * replays one seed, and `SEEDS=5000` searches longer.
  *
  * The seeds of one test run in slices, so that a slow machine reports progress and no test grows
  * with the number of seeds.
  */
-import { type ByForm, byForm, firstSeed, form, ownPart } from '../test/form.ts';
+import { type ByForm, byForm, firstSeed, form } from '../test/form.ts';
 
 export function seeds(counts: ByForm<number>): number[] {
   const length = Number(process.env['SEEDS'] ?? byForm(counts));
-  return ownPart(Array.from({ length }, (_, index) => firstSeed + index));
+  return Array.from({ length }, (_, index) => firstSeed + index);
 }
 
 /** The same in slices of at most `size`, each with a name. */

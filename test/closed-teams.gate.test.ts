@@ -48,7 +48,7 @@ test.for(TEAMS)(
       expect.soft([...findings]).toEqual([]);
       // Name servers know no teams.
       expect.soft([...listings]).toEqual(['GET_ALL_TOPIC_LIST_FROM_NAMESERVER']);
-      // Some requests are served only with a feature that the quick form leaves out.
+      // Some requests are served only with a feature that the quick level leaves out.
       const isExpected = (name: string) =>
         form !== 'quick' || !/lite|parent|recall|transaction|half/i.test(name);
       expect([...unserved].filter(([name, refusal]) => refusal && isExpected(name))).toEqual([]);

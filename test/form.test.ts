@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { byForm, formOf, forms, ownPart } from './form.ts';
+import { byForm, formOf, forms } from './form.ts';
 
 test.each([
   [{}, 'quick'],
@@ -18,16 +18,3 @@ test('a level without a value has that of the level before it', () => {
 test('a misspelt form is refused, so that it does not run the quick one', () => {
   expect(() => formOf({ GANTRY_FORM: 'lang' })).toThrow('not quick, gate, release, search');
 });
-
-test.each([1, 2, 3, 7, 12])('%d parts together have each item once', (count) => {
-  const all = [1, 2, 3, 4, 5, 6, 7];
-  const parts = Array.from({ length: count }, (_, index) => ownPart(all, `${index + 1}/${count}`));
-  expect(parts.flat()).toEqual(all);
-});
-
-test.each(['0/2', '3/2', '2', ''])(
-  'the part "%s" is refused, so that nothing is left out',
-  (part) => {
-    expect(() => ownPart([1], part)).toThrow('GANTRY_PART');
-  },
-);

@@ -38,18 +38,5 @@ export function byForm<T>(values: ByForm<T>, level: Form = form): T {
 export const runsOf = (gate: number): number =>
   byForm({ quick: Math.ceil(gate / 4), gate, search: 10 * gate });
 
-/**
- * Some files take longer than a shard of the long form may. They run several times, with
- * GANTRY_PART=1/8 and so on, and each run takes only its part of their seeds or rows.
- */
-export function ownPart<T>(all: readonly T[], part = process.env['GANTRY_PART'] ?? '1/1'): T[] {
-  const [number = 0, count = 0] = part.split('/').map(Number);
-  if (!(number >= 1 && number <= count)) {
-    throw new Error(`Cannot run the tests: GANTRY_PART is "${part}", expected a part such as 1/8`);
-  }
-  const end = (parts: number): number => Math.ceil((all.length * parts) / count);
-  return all.slice(end(number - 1), end(number));
-}
-
 /** The seed of properties, and the first seed of simulations. `SEED=n` chooses another. */
 export const firstSeed: number = Number(process.env['SEED'] ?? 1);

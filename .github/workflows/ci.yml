@@ -1,4 +1,5 @@
-# Runs the gate for every change, and then makes the files of a release. It publishes nothing.
+# Runs the gate for every change, and then makes the files of a release. A version tag, or a start by
+# hand, also runs the release level. It publishes nothing.
 name: CI
 
 on:
@@ -16,9 +17,13 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  gate:
+  tests:
+    strategy:
+      fail-fast: false
+      matrix:
+        target: ${{ fromJSON((github.ref_type == 'tag' || github.event_name == 'workflow_dispatch') && '["check", "test-release"]' || '["check"]') }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: ${{ matrix.target == 'check' && 60 || 300 }}
     steps:
       - uses: actions/checkout@v5
         with:
@@ -27,23 +32,26 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
-      # With micromamba on the PATH, the gate downloads Kubernetes and does not build it.
+          node-version: 26
+      # With micromamba on the PATH, Kubernetes is downloaded and not built.
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - name: Run the gate as root
+      - name: Run the tests as root
         run: |
           sudo git config --system --add safe.directory '*'
-          sudo env "PATH=$PATH" "GANTRY_LOGS=$RUNNER_TEMP/logs" make check
+          sudo env "PATH=$PATH" GANTRY_LOGS=.gantry/gate make ${{ matrix.target }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: logs
-          path: ${{ runner.temp }}/logs
+          name: logs-${{ matrix.target }}
+          path: |
+            .gantry/gate
+            .gantry/release
+          include-hidden-files: true
 
   release:
-    needs: gate
+    needs: tests
     runs-on: ubuntu-24.04
     # The image takes its libraries from the Debian that makes it.
     container: node:26-bookworm

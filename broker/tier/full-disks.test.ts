@@ -23,7 +23,8 @@ async function fillAndRecover(diskBytes: number, fileBytes: number, settings: st
   return Number((await world.infoOf(host)).get('tierFiles'));
 }
 
-const LEVELS = ['diskSpaceWarningLevelRatio=35', 'diskSpaceCleanForciblyRatio=30'];
+/** Three files are 36 % of the large disk. */
+const LEVELS = ['diskSpaceWarningLevelRatio=38', 'diskSpaceCleanForciblyRatio=30'];
 const DISKS = [
   { what: 'no room to sort a file', diskMiB: 5, fileMiB: 1, settings: [], uploads: 4 },
   // Three files, each in two parts, which a hand-over seldom interrupts.

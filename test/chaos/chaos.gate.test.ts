@@ -3,7 +3,7 @@
  * skipped, undone or out of order. `npm run chaos` strikes with every fault again and again.
  */
 import { afterAll, expect, test } from 'vitest';
-import { isSearch, ownPart } from '../form.ts';
+import { isSearch } from '../form.ts';
 import { play, type Result } from './campaign.ts';
 import { diskFaults, losing } from './faults/disks.ts';
 import type { Fault } from './faults/fault.ts';
@@ -14,7 +14,7 @@ import { Namespaces } from './network.ts';
 import { promised } from './outcome.ts';
 import { table } from './table.ts';
 
-/** Of each fault, in the long form. */
+/** Of each fault, in the search. */
 const STRIKES = Number(process.env['GANTRY_STRIKES'] ?? 10);
 const STRIKE_MS = 150_000;
 
@@ -48,7 +48,7 @@ const results: Result[] = [];
 
 afterAll(() => console.log(table(results)));
 
-test.each((isSearch ? ownPart(await planAll()) : planFew()).map((row) => [row.name, row] as const))(
+test.each((isSearch ? await planAll() : planFew()).map((row) => [row.name, row] as const))(
   'the ledger balances: %s',
   async (name, { faults, expected, ...limits }) => {
     const { electionsMax = Infinity, replacedMsMax = Infinity, settledMsMax = Infinity } = limits;

@@ -8,7 +8,7 @@ import type { Findings, Models } from './models.ts';
 export type Outcome = Balance & Omit<Findings, 'messages'>;
 
 /**
- * The 100 ms of commits that may be lost are timed by the client. Only the long form runs alone, so
+ * The 100 ms of commits that may be lost are timed by the client. Only the search runs alone, so
  * that a pause of the client does not lengthen them.
  */
 export const promised = {

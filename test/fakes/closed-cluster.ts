@@ -41,7 +41,7 @@ export interface ClosedOptions {
   readonly brokers?: readonly string[];
   readonly proxy?: readonly string[];
   readonly nameServer?: readonly string[];
-  /** Three cost more than all other idle servers, so only the long form has them by default. */
+  /** Three cost more than all other idle servers, so only the search has them by default. */
   readonly controllerCount?: number;
   /** Of each broker. */
   readonly diskBytes?: number;

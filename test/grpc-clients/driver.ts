@@ -28,7 +28,7 @@ const programs = {
 } as const;
 
 export type Language = keyof typeof programs;
-/** Compiling the library for Rust takes five minutes, so only the long form uses it. */
+/** Compiling the library for Rust takes five minutes, so only the release level uses it. */
 export const LANGUAGES = (Object.keys(programs) as Language[]).filter(
   (language) => isAtLeast('release') || language !== 'rust',
 );

@@ -2,7 +2,7 @@
  * Each request of each port at its limits, with the most values that fit, against real servers with the
  * smallest memory that we ship. No server may end, and another client must still be served.
  *
- * The gate sends a sample of the shapes, which `SEED` chooses. The long form sends all of them, several
+ * The release level sends a sample of the shapes, which `SEED` chooses. The search sends all of them, several
  * at once, and also to servers with users.
  */
 import { once } from 'node:events';

@@ -1,6 +1,6 @@
 /**
  * Java clients reach a group by a name and a load balancer, as on Kubernetes, while its brokers
- * restart in turn. With a name, they send no heartbeat on a new connection. Only in the long form.
+ * restart in turn. With a name, they send no heartbeat on a new connection.
  */
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';

@@ -61,7 +61,7 @@ describe('a store that Gantry wrote, with a metadata journal', () => {
     ['SIGTERM', '5.5.1'],
   ] as const;
 
-  // Other tests of the gate hand over stores after a clean stop.
+  // Other tests hand over stores after a clean stop.
   test.each(isAtLeast('release') ? ends : ends.slice(0, 2))(
     'after %s: fits together and is served by RocketMQ %s',
     async (signal, release) => {

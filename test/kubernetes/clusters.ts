@@ -13,15 +13,18 @@ const PREFIX = 'gantry-tests-';
 
 export async function setup(): Promise<() => Promise<void>> {
   await run(INSTALL, []);
-  const root = tmpdir();
-  for (const name of readdirSync(root).filter((one) => one.startsWith(PREFIX))) {
-    const owner = Number(name.slice(PREFIX.length));
-    if (!existsSync(`/proc/${owner}`)) await takeDown(join(root, name));
-  }
-  const folder = join(root, `${PREFIX}${process.pid}`);
+  await endAbandonedClusters();
+  const folder = join(tmpdir(), `${PREFIX}${process.pid}`);
   mkdirSync(folder, { recursive: true });
   process.env['GANTRY_K8S_RUN'] = folder;
   return () => takeDown(folder);
+}
+
+export async function endAbandonedClusters(): Promise<void> {
+  for (const name of readdirSync(tmpdir()).filter((one) => one.startsWith(PREFIX))) {
+    const owner = Number(name.slice(PREFIX.length));
+    if (!existsSync(`/proc/${owner}`)) await takeDown(join(tmpdir(), name));
+  }
 }
 
 async function takeDown(folder: string): Promise<void> {

@@ -20,7 +20,7 @@ export class Trial implements AsyncDisposable {
     this.#role = role;
   }
 
-  /** All shapes in the long form, otherwise `count` of them. */
+  /** All shapes in the search, otherwise `count` of them. */
   sample<T>(shapes: Iterable<Shape<T>>, count: number): Shape<T>[] {
     const all = [...shapes];
     if (isSearch) return all;

@@ -6,7 +6,7 @@
 import { expect, test } from 'vitest';
 import { brokerRequests, nameServerRequests } from '../../../protocol/mod.ts';
 import { brokerRequestStates } from '../../../tools/served-requests.ts';
-import { firstSeed, isAtLeast, isSearch, ownPart } from '../../form.ts';
+import { firstSeed, isAtLeast, isSearch } from '../../form.ts';
 import { isNewerRequest, RELEASES, type Release } from '../releases.ts';
 import { compareSequences } from './compare.ts';
 import { checkExamples } from './examples.ts';
@@ -56,7 +56,7 @@ const SHOWN_MAX = 10;
 const CRASHES_MAX = isSearch ? 10 : 0;
 const LONG_MS = 6 * 3_600_000;
 
-const all = ownPart(RELEASES).flatMap((release) =>
+const all = RELEASES.flatMap((release) =>
   (['nameserver', 'broker'] as const).map((server) => ({ server, release })),
 );
 /** The gate takes each server from another release. */

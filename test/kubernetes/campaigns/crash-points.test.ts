@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { isSearch, ownPart } from '../../form.ts';
+import { isSearch } from '../../form.ts';
 import { isMutation, type ProxiedRequest } from '../faults.ts';
 import { clusterManifest } from '../manifests.ts';
 import { until } from '../until.ts';
@@ -13,9 +13,9 @@ import { sample } from './length.ts';
 import { converged, type Operation, operations, type Place } from './operations.ts';
 import { snapshot } from './snapshot.ts';
 
-/** Number of points for each operation in the short form. */
+/** Number of points for each operation below the search. */
 const SAMPLE = 1;
-const OPERATIONS = ownPart(sample(operations, 2));
+const OPERATIONS = sample(operations, 2);
 
 const REACHED_SHARE_MIN = 0.9;
 const RETRIES_MAX = 2;
@@ -118,8 +118,8 @@ describe.each(OPERATIONS)('$name', (operation) => {
         const isSame = isDeepStrictEqual(end, plain.end);
         if (!isSame) differing.push(`${what}: ${JSON.stringify(end)}`);
         const result = isSame ? 'the same end' : 'ANOTHER END';
-        if (isSearch)
-          console.log(`${operation.name}, ${wasKilled ? '' : 'not '}${what}: ${result}`);
+        const line = `${operation.name}, ${wasKilled ? '' : 'not '}${what}: ${result}`;
+        if (isSearch) console.log(line);
       }
       console.log(
         `${operation.name}: ${plain.calls} calls, killed at ${reached} of ${points.length} points`,

@@ -1,6 +1,6 @@
 /**
  * People delete and edit the objects of a cluster that is in use. No message is lost, and the
- * cluster becomes as its manifest says again. The long form prints a row for each kind of object.
+ * cluster becomes as its manifest says again. The search prints a row for each kind of object.
  */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { clusterManifest } from '../manifests.ts';

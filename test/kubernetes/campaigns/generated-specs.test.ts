@@ -21,7 +21,7 @@ import { converged } from './operations.ts';
 import { NOBODY } from './samples.ts';
 import { snapshot } from './snapshot.ts';
 
-/** Number of values for each kind in the short form. */
+/** Number of values for each kind below the search. */
 const VALID_SAMPLE = 2;
 const WRONG_SAMPLE = 6;
 
@@ -345,7 +345,7 @@ describe('all kinds', () => {
     expect(new Set(endings.keys())).toEqual(new Set(lanes.map(({ plural }) => plural)));
   });
 
-  // The short form tries too few values for a share to mean anything.
+  // A sample has too few values for a share to mean anything.
   const kinds = isSearch ? [...new Set(lanes.map(({ plural }) => plural))] : [];
 
   test.each(kinds)('%s: most of what the schema allows is accepted and converges', (plural) => {

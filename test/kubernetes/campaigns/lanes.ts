@@ -77,7 +77,7 @@ interface Row {
   readonly plural: Plural;
   readonly name: string;
   readonly manifests: readonly string[];
-  /** Number of lanes in the long form. */
+  /** Number of lanes in the search. */
   readonly parts: number;
 }
 
@@ -94,7 +94,7 @@ export const lanes: readonly Lane[] = rows.flatMap(({ parts: long, ...row }) => 
   return Array.from({ length: parts }, (_, part) => ({ ...row, part, parts }));
 });
 
-/** For values that need all other lanes to have ended. The sample of the short form has none. */
+/** For values that need all other lanes to have ended. A sample has none. */
 export const lanesAlone: readonly Lane[] = isSearch
   ? lanes.filter(({ plural, part }) => plural === 'rocketmqclusters' && part === 0)
   : [];

@@ -1,7 +1,6 @@
 /**
  * All kinds of pods under Pod Security "restricted", as OpenShift runs them: with a user that the
- * image does not know, in the group 0. The manifest names the ids that OpenShift would add. Only in
- * the long form.
+ * image does not know, in the group 0. The manifest names the ids that OpenShift would add.
  */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { lenientKind } from '../lenient-kind.ts';

@@ -1,7 +1,7 @@
 /**
  * The steps of docs/guides/security-on-kubernetes.md on three nodes, while unmodified Java clients
  * send and consume. They read keys and authorities only at their start, so a new life of the
- * application replaces the old one when the guide says so. Only in the long form.
+ * application replaces the old one when the guide says so.
  */
 import { X509Certificate } from 'node:crypto';
 import { afterAll, beforeAll, expect, test } from 'vitest';

@@ -1,4 +1,4 @@
-/** Consumers of a replicated group go on in a rolling update, and on full volumes. Only in the long form. */
+/** Consumers of a replicated group go on in a rolling update, and on full volumes. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ClosedShop } from './closed-shop.ts';

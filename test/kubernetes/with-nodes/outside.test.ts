@@ -1,6 +1,6 @@
 /**
  * A closed cluster, and an unmodified Java client on a host that reaches nothing but the addresses of
- * the nodes. `closing.test.ts` is the long form. Then teams share the same cluster as tenants.
+ * the nodes. `closing.test.ts` has more. Then teams share the same cluster as tenants.
  */
 
 import { writeFileSync } from 'node:fs';

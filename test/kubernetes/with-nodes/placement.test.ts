@@ -1,6 +1,6 @@
 /**
  * Three nodes in three zones, and a manifest that says nothing about placement. Then a node is lost
- * for good, with an operator that has only its default rights. Only in the long form.
+ * for good, with an operator that has only its default rights.
  */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { plugin } from '../plugin.ts';

@@ -1,6 +1,6 @@
 /**
  * examples/production.yaml under the load of Java clients: each node is drained, a node is replaced,
- * and the brokers move to another storage class. Nobody touches the cluster. Only in the long form.
+ * and the brokers move to another storage class. Nobody touches the cluster.
  */
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';

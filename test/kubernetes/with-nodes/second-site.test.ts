@@ -1,6 +1,6 @@
 /**
  * The steps of docs/guides/second-site.md under the load of unmodified Java clients. Each site is a
- * node with a namespace and an operator that may read only that namespace. Only in the long form.
+ * node with a namespace and an operator that may read only that namespace.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

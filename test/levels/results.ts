@@ -1,20 +1,17 @@
 /**
- * The results of the long form, one line of JSON each, in a file for each commit. Lines are only added,
- * so a failure stays visible after a later run has passed.
+ * The results of the release level, one line of JSON each, in a file for each commit. Lines are only
+ * added, so a failure stays visible after a later run has passed.
  */
 import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { Shard } from './shards.ts';
+import type { Step } from './steps.ts';
 
 export interface Result {
-  readonly commit: string;
-  readonly seed: number;
-  readonly shard: string;
-  /** A test file or a command. Without it, the result is that of one run of the shard. */
+  readonly step: string;
+  /** A test file or a command. Without it, the line only has the time of one run of the step. */
   readonly item?: string;
-  readonly endedAt: string;
+  readonly isPassed?: boolean;
   readonly seconds: number;
-  readonly isPassed: boolean;
 }
 
 export function readResults(file: string): Result[] {
@@ -22,14 +19,13 @@ export function readResults(file: string): Result[] {
   return lines.filter((line) => line.endsWith('}')).map((line) => JSON.parse(line) as Result);
 }
 
-export function addResult(file: string, result: Omit<Result, 'endedAt'>): void {
+export function addResult(file: string, result: Result): void {
   mkdirSync(dirname(file), { recursive: true });
   appendFileSync(file, `${JSON.stringify({ ...result, endedAt: new Date().toISOString() })}\n`);
 }
 
-/** How far a shard is, by the results of one commit and seed. */
-export function progressOf({ name, items }: Pick<Shard, 'name' | 'items'>, all: readonly Result[]) {
-  const results = all.filter(({ shard }) => shard === name);
+export function progressOf({ name, items }: Pick<Step, 'name' | 'items'>, all: readonly Result[]) {
+  const results = all.filter(({ step }) => step === name);
   const newest = new Map(results.map(({ item, isPassed }) => [item, isPassed]));
   const open = items.filter((item) => newest.get(item) !== true);
   const failed = items.filter((item) => newest.get(item) === false);
@@ -40,7 +36,7 @@ export function progressOf({ name, items }: Pick<Shard, 'name' | 'items'>, all: 
     failed,
     outcome: open.length === 0 ? 'passed' : failed.length > 0 ? 'FAILED' : unfinished,
     /** Including those that a later run has passed. */
-    failures: results.filter(({ item, isPassed }) => item !== undefined && !isPassed).length,
+    failures: results.filter(({ isPassed }) => isPassed === false).length,
     seconds: runs.reduce((sum, { seconds }) => sum + seconds, 0),
   };
 }

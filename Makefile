@@ -40,7 +40,7 @@ search: $(STAMP) ## looks for faults with new seeds (needs root; two hours; ARGS
 	@npm run -s search -- $(ARGS)
 
 coverage: $(STAMP) install-s3 ## which share of each component the gate's unit and integration tests run
-	@GANTRY_FORM=gate npm test -- --coverage --exclude 'simulation/**'
+	@GANTRY_FORM=gate npm test -- --coverage
 	@npm run --silent coverage
 
 install-release: $(STAMP) install-s3 install-network install-clients install-gitops image

@@ -15,9 +15,14 @@ process.env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, 'node_modules/.c
 
 const components = layers.flat().join(',');
 const namesPaths = parseCLI(['vitest', ...process.argv.slice(2)]).filter.length > 0;
+/** With coverage the lives take more than twice as long, and add little to it. */
+const unmeasured = process.argv.includes('--coverage') ? ['simulation/**'] : [];
 
 /** A run that names paths gets their files of all levels. */
-const project = (name: Project) => ({ name, ...patternsOf(name, namesPaths ? 'search' : form) });
+function project(name: Project) {
+  const { include, exclude } = patternsOf(name, namesPaths ? 'search' : form);
+  return { name, include, exclude: [...exclude, ...unmeasured] };
+}
 
 const common = {
   setupFiles: ['test/seeded.ts'],

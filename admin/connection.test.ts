@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { NAME_SERVER } from '../simulation/clusters/specs.ts';
 import { withAdminWorld } from '../test/fakes/admin-world.ts';
-import { NAME_SERVER } from '../test/fakes/real-cluster.ts';
 import * as admin from './mod.ts';
 
 test('one connection serves operations at the same time, each with its own progress', () =>
@@ -13,7 +13,7 @@ test('one connection serves operations at the same time, each with its own progr
       return steps;
     };
     expect(await Promise.all([create('A', 'broker-a'), create('B', 'broker-b')])).toEqual([
-      ['Telling broker-a at 127.0.0.1:10911'],
-      ['Telling broker-b at 127.0.0.1:11011'],
+      ['Telling broker-a at 10.0.0.3:10911'],
+      ['Telling broker-b at 10.0.0.4:10911'],
     ]);
   }));

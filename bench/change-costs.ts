@@ -6,7 +6,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { countTransactions } from '../admin/mod.ts';
-import { RemotingClient } from '../remoting/mod.ts';
 import { nodeRuntime } from '../runtime/node/mod.ts';
 import {
   beginTransactions,
@@ -17,11 +16,11 @@ import {
 import { restartMembers } from '../test/costs/restarted-members.ts';
 import { changes, LargeTables } from '../test/costs/saved-changes.ts';
 import { AdminWorld } from '../test/fakes/admin-world.ts';
-import { NAME_SERVER } from '../test/fakes/real-cluster.ts';
 import { Running } from '../test/processes/running.ts';
 import { Scratch } from '../test/processes/scratch.ts';
 
 const GANTRY = fileURLToPath(new URL('../dist/main.js', import.meta.url));
+const NAME_SERVER = '127.0.0.1:9876';
 const ROUND_TRIP_MS = 5;
 const runtime = nodeRuntime();
 
@@ -51,7 +50,7 @@ const parts: Record<string, (scale: number) => Promise<void>> = {
   transactions: (scale) =>
     withServers(async (world) => {
       await beginTransactions(world, 150_000 * scale);
-      const { answerBytes, durationMs, result } = await watchCommand(runtime, 0, countTransactions);
+      const { answerBytes, durationMs, result } = await watchCommand(world, 0, countTransactions);
       const costs = `${durationMs.toFixed(0)} ms, ${answerBytes} bytes`;
       console.log(`${150_000 * scale} open transactions: counted ${result[0]?.open}; ${costs}`);
     }),
@@ -59,7 +58,7 @@ const parts: Record<string, (scale: number) => Promise<void>> = {
   letters: (scale) =>
     withServers(async (world) => {
       await makeDeadLetters(world, 1000 * scale);
-      const { durationMs, result } = await watchCommand(runtime, ROUND_TRIP_MS, resendAll);
+      const { durationMs, result } = await watchCommand(world, ROUND_TRIP_MS, resendAll);
       const sent = result.filter(({ outcome }) => outcome === 'sent').length;
       const rate = ((1000 * sent) / durationMs).toFixed(0);
       console.log(`${1000 * scale} dead letters: ${sent} sent again, ${rate} a second`);
@@ -80,9 +79,8 @@ async function withServers(body: (world: AdminWorld) => Promise<void>): Promise<
     await server.seen(/started/);
   }
   await sleep(1000);
-  await body(
-    new AdminWorld(runtime, stack.use(new RemotingClient(runtime, { callTimeoutMs: 60_000 }))),
-  );
+  await using world = new AdminWorld(runtime, NAME_SERVER, '127.0.0.1:10911');
+  await body(world);
 }
 
 const chosen = process.argv.slice(2);

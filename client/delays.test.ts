@@ -2,18 +2,19 @@ import { expect, test } from 'vitest';
 import { brokerRequests } from '../protocol/mod.ts';
 import { RemotingClient } from '../remoting/mod.ts';
 import { sleep } from '../runtime/mod.ts';
-import { NAME_SERVER, withCluster } from '../test/fakes/real-cluster.ts';
+import { SimulatedCluster } from '../simulation/clusters/simulated-cluster.ts';
+import { BROKER_A, NAME_SERVER, singleBrokers } from '../simulation/clusters/specs.ts';
 import { Consumer } from './consumer/consumer.ts';
 import { Producer } from './producer/producer.ts';
 
 test('messages come at their time, unless they were taken back', () =>
-  withCluster(1, 1, async (runtime) => {
+  SimulatedCluster.run(singleBrokers(1), async ({ runtime }) => {
     const { clock } = runtime;
     const nameServers = NAME_SERVER;
     await using remoting = new RemotingClient(runtime);
     const { code } = brokerRequests.UPDATE_BROKER_CONFIG;
     const body = Buffer.from('recallMessageEnable=true');
-    expect(await remoting.call('127.0.0.1:10911', { code, body })).toMatchObject({ code: 0 });
+    expect(await remoting.call(BROKER_A, { code, body })).toMatchObject({ code: 0 });
     await using producer = Producer.start(runtime, { nameServers });
     const startMs = clock.wallMs();
     const send = (text: string, delay: object) =>
@@ -40,7 +41,7 @@ test('messages come at their time, unless they were taken back', () =>
   }));
 
 test('two kinds of delay for one message are refused, and so is a time that is none', () =>
-  withCluster(2, 1, async (runtime) => {
+  SimulatedCluster.run(singleBrokers(1), async ({ runtime }) => {
     await using producer = Producer.start(runtime, { nameServers: NAME_SERVER });
     for (const wrong of [{ delayMs: 1, delayLevel: 1 }, { deliverAt: new Date('x') }]) {
       const sending = producer.send({ topic: 'orders', body: 'x', ...wrong });

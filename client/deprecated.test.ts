@@ -1,10 +1,10 @@
 /** Every deprecated name of the package does what its replacement does. */
+
 import { expect, expectTypeOf, test } from 'vitest';
 import { brokerRequests } from '../protocol/mod.ts';
 import { dispatcher, RemotingServer } from '../remoting/mod.ts';
-import { sleep } from '../runtime/mod.ts';
 import { simulated } from '../simulation/mod.ts';
-import { FakeCluster } from '../test/fakes/cluster.ts';
+import { withTopic } from '../test/fakes/client/topic-t.ts';
 import * as client from './mod.ts';
 
 test('earlier names of exports are the same function and the same types', () => {
@@ -19,11 +19,9 @@ test('earlier names of exports are the same function and the same types', () => 
 });
 
 test.each(['onError', 'onTrouble'] as const)('failed pulls are passed to %s', (option) =>
-  simulated(1, async (runtime) => {
-    await using cluster = await FakeCluster.start(runtime, 1);
-    cluster.topics.set('T', 1);
+  withTopic({}, async ({ runtime, nameServers, brokers, pass }) => {
     const seen = new Set<string>();
-    const common = { nameServers: cluster.nameServers, onMessage: () => undefined };
+    const common = { nameServers: nameServers, onMessage: () => undefined };
     await using _reader = await client.Reader.start(runtime, {
       ...common,
       topic: 'T',
@@ -35,8 +33,8 @@ test.each(['onError', 'onTrouble'] as const)('failed pulls are passed to %s', (o
       subscriptions: { T: '*' },
       [option]: () => seen.add('consumer'),
     });
-    for (const broker of cluster.brokers) await cluster.stopBroker(broker);
-    await sleep(runtime.clock, 5000);
+    for (const broker of brokers) await broker.stop();
+    await pass(5000);
     expect([...seen].toSorted()).toEqual(['consumer', 'reader']);
   }),
 );

@@ -1,26 +1,25 @@
 /** Tests a producer during restarts of brokers and elections of masters. */
+
 import { describe, expect, test } from 'vitest';
 import { topicRouteData } from '../protocol/bodies/mod.ts';
-import { nameServerRequests, PERMISSION } from '../protocol/mod.ts';
-import { dispatcher, RemotingServer } from '../remoting/mod.ts';
-import { type Clock, type Runtime, sleep } from '../runtime/mod.ts';
+import { PERMISSION } from '../protocol/mod.ts';
+import { type Clock, sleep } from '../runtime/mod.ts';
+import { type SimulatedServer } from '../simulation/clusters/simulated-server.ts';
 import { simulated } from '../simulation/mod.ts';
-import { type FakeBroker, FakeCluster } from '../test/fakes/cluster.ts';
+import { type TopicT, withTopic } from '../test/fakes/client/topic-t.ts';
 import { Producer } from './producer/producer.ts';
 
-interface World {
+interface World extends TopicT {
   readonly clock: Clock;
-  readonly cluster: FakeCluster;
-  readonly producer: Producer;
   /** What the name server's answer says. */
   readonly route: Route;
   /** Not in the route until a test says so. */
-  readonly successor: FakeBroker;
+  readonly successor: SimulatedServer;
 }
 
 interface Route {
   /** The master of each broker group; undefined during an election. */
-  readonly masters: Map<string, FakeBroker | undefined>;
+  readonly masters: Map<string, SimulatedServer | undefined>;
   perm: number;
 }
 
@@ -29,27 +28,18 @@ const message = { topic: 'T', body: 'x' };
 
 /** Broker groups whose masters a test can replace, and a producer that knows their route. */
 function world(groups: number, body: (world: World) => Promise<void>): Promise<void> {
-  return simulated(groups, async (runtime) => {
-    await using cluster = await FakeCluster.start(runtime, groups + 1);
-    const successor = cluster.brokers.at(-1);
-    if (successor === undefined) throw new Error('there is no broker');
-    const masters = new Map(cluster.brokers.slice(0, -1).map((broker) => [broker.name, broker]));
+  return withTopic({ brokers: groups + 1, queues: 2 }, async (it) => {
+    const { brokers, cluster, producer, runtime, tap } = it;
+    const successor = brokers.at(-1) as SimulatedServer;
+    const masters = new Map(brokers.slice(0, -1).map((broker) => [broker.group ?? '', broker]));
     const route: Route = { masters, perm: PERMISSION.read | PERMISSION.write };
-    await cluster.stopNameServer();
-    const server = await startNameServer(runtime, route);
-    await using producer = Producer.start(runtime, { nameServers: cluster.nameServers });
+    tap.answer(cluster.server('names0'), ['GET_ROUTEINFO_BY_TOPIC'], () => ({
+      code: 0,
+      body: topicRouteData.encode(answer(route), 'strict'),
+    }));
     await producer.queues('T');
-    await body({ clock: runtime.clock, cluster, producer, route, successor });
-    await server.close();
+    await body({ ...it, clock: runtime.clock, route, successor });
   });
-}
-
-function startNameServer(runtime: Runtime, route: Route): Promise<RemotingServer> {
-  const handlers = dispatcher(runtime, nameServerRequests, {
-    GET_ROUTEINFO_BY_TOPIC: () => ({ body: topicRouteData.encode(answer(route), 'strict') }),
-  });
-  const address = { host: '127.0.0.1', port: 9876 };
-  return RemotingServer.listen(runtime, { address }, { dispatcher: handlers });
 }
 
 function answer({ masters, perm }: Route) {
@@ -57,7 +47,7 @@ function answer({ masters, perm }: Route) {
   return {
     ...topicRouteData.fallback(),
     brokerDatas: Array.from(masters, ([brokerName, master]) => ({
-      brokerAddrs: new Map([[1, REPLICA], ...(master ? [[0, master.address] as const] : [])]),
+      brokerAddrs: new Map([[1, REPLICA], ...(master ? [[0, master.routedAddress] as const] : [])]),
       brokerName,
       cluster: 'c',
       enableActingMaster: false,
@@ -67,11 +57,9 @@ function answer({ masters, perm }: Route) {
 }
 
 /** Ends the master of the first group. */
-async function killMaster({ cluster }: World): Promise<string> {
-  const [master] = cluster.brokers;
-  if (master === undefined) throw new Error('there is no broker');
-  await cluster.stopBroker(master);
-  return master.name;
+async function killMaster({ brokers: [master] }: World): Promise<string> {
+  await master.stop();
+  return 'broker-a';
 }
 
 /** How long the work takes, whether it succeeds or fails. */
@@ -101,7 +89,7 @@ describe('with two broker groups', () => {
       route.masters.set(group, successor);
       await sleep(clock, 1_000);
       await sendEight(producer);
-      expect(successor.sends).toHaveLength(4);
+      expect(here.sendsTo(successor)).toHaveLength(4);
     }),
   );
 
@@ -115,7 +103,7 @@ describe('with two broker groups', () => {
       route.masters.set(group, successor);
       await sleep(clock, 1_000);
       await sendEight(producer);
-      expect(successor.sends).toHaveLength(4);
+      expect(here.sendsTo(successor)).toHaveLength(4);
     }));
 });
 
@@ -130,7 +118,7 @@ describe('with one broker group', () => {
       await sleep(clock, 2_000);
       route.masters.set(group, successor);
       expect(await timeOf(clock, sends)).toBeLessThan(600);
-      expect(successor.sends).toHaveLength(2);
+      expect(here.sendsTo(successor)).toHaveLength(2);
     }));
 
   test('a send that has waited in vain says that there is no master', () =>
@@ -160,14 +148,14 @@ describe('with one broker group', () => {
 
   test('a send waits for a broker that restarts', () =>
     world(1, async (here) => {
-      const { clock, cluster, producer } = here;
+      const { brokers, clock, producer } = here;
       await killMaster(here);
       const send = producer.send(message);
       await sleep(clock, 1_500);
-      const [broker] = cluster.brokers;
-      if (broker !== undefined) await cluster.startBroker(broker);
+      const [broker] = brokers;
+      broker.start();
       expect(await timeOf(clock, send)).toBeLessThan(300);
-      expect(broker?.sends).toHaveLength(1);
+      expect(here.sendsTo(broker)).toHaveLength(1);
     }));
 
   test('a send to a broker that stays away fails within its timeout', () =>

@@ -58,7 +58,7 @@ test('counting transactions reads none of them', () =>
   withAdminWorld(1, async (it) => {
     const startMs = it.runtime.clock.wallMs();
     await beginTransactions(it, 1000);
-    const { answerBytes, result } = await watchCommand(it.runtime, 0, countTransactions);
+    const { answerBytes, result } = await watchCommand(it, 0, countTransactions);
     expect(result).toMatchObject([{ open: 1000, isCut: false }, { open: 0 }]);
     expect(Math.abs((result[0]?.oldestTimestamp ?? 0) - startMs)).toBeLessThan(1000);
     expect(answerBytes).toBeGreaterThan(0);
@@ -69,7 +69,7 @@ test('dead letters share their round trips, and keep the order of their message 
   withAdminWorld(1, async (it) => {
     const [count, groups, roundTripMs] = [400, 50, 100];
     await makeDeadLetters(it, count, (index) => `group-${index % groups}`);
-    const { durationMs, result } = await watchCommand(it.runtime, roundTripMs, resendAll);
+    const { durationMs, result } = await watchCommand(it, roundTripMs, resendAll);
     expect(result.filter(({ outcome }) => outcome === 'sent')).toHaveLength(count);
     expect(durationMs / roundTripMs).toBeGreaterThan(count / groups);
     expect(durationMs / roundTripMs).toBeLessThan(count / 4);

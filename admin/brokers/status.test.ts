@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { simulated } from '../../simulation/mod.ts';
-import { FakeCluster } from '../../test/fakes/cluster.ts';
+import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
+import { NAME_SERVER, singleBrokers } from '../../simulation/clusters/specs.ts';
 import * as admin from '../mod.ts';
 import { stateOf } from './status.ts';
 
@@ -11,10 +11,9 @@ test('brokers that take no messages are replicas, or masters that are read only'
 });
 
 test('a broker that does not answer is listed with its error, and its figures are unknown', () =>
-  simulated(1, async (runtime) => {
-    await using cluster = await FakeCluster.start(runtime, 2);
-    for (const broker of cluster.brokers.slice(0, 1)) await cluster.stopBroker(broker);
-    await using connection = admin.connect(runtime, { nameServers: [cluster.nameServers] });
+  SimulatedCluster.run(singleBrokers(2), async (cluster) => {
+    await cluster.killUnnoticed(cluster.server('broker-a0'));
+    await using connection = admin.connect(cluster.runtime, { nameServers: [NAME_SERVER] });
     expect(await admin.listBrokers(connection)).toMatchObject([
       { state: 'no answer', error: expect.stringContaining('10911') as string, inToday: null },
       { state: 'ready', error: null },

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { Producer } from '../../client/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { NAME_SERVER, withCluster } from '../../test/fakes/real-cluster.ts';
+import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
+import { NAME_SERVER, singleBrokers } from '../../simulation/clusters/specs.ts';
 import { lookUpMasters } from '../brokers/masters.ts';
 import { connect } from '../connection.ts';
 import { withPlainBody } from './bodies.ts';
@@ -10,7 +11,7 @@ import { type MessageScan, scanMessages } from './scanning.ts';
 import { requireMessages } from './search.ts';
 
 test('only a read that shows or searches a body inflates it', () =>
-  withCluster(1, 1, async (runtime) => {
+  SimulatedCluster.run(singleBrokers(1), async ({ runtime }) => {
     const [topic, body] = ['orders', 'text'.repeat(5000)];
     await using connection = connect(runtime, { nameServers: [NAME_SERVER] });
     await connection.admin.putTopic({ topic, readQueues: 1, writeQueues: 1 });

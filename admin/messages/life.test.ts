@@ -7,11 +7,9 @@ import {
   TransactionProducer,
 } from '../../client/mod.ts';
 import { assert, sleep } from '../../runtime/mod.ts';
+import { BROKER_A, NAME_SERVER } from '../../simulation/clusters/specs.ts';
 import { type AdminWorld, withAdminWorld } from '../../test/fakes/admin-world.ts';
-import { NAME_SERVER } from '../../test/fakes/real-cluster.ts';
 import * as admin from '../mod.ts';
-
-const BROKER = '127.0.0.1:10911';
 
 interface World {
   readonly it: AdminWorld;
@@ -118,9 +116,9 @@ test('of very many groups some are left out, but never that of the given dead le
   withTopic(async ({ it, connection, first }) => {
     await it.send('my_T', ['a']);
     const names = [...Array.from({ length: 104 }, (_, at) => `g${at}`), 'z'];
-    await connection.direct.putGroups(BROKER, names.map(newGroupConfig));
+    await connection.direct.putGroups(BROKER_A, names.map(newGroupConfig));
     const begin = (group: string) =>
-      connection.direct.beginAt(BROKER, { group, topic: 'my_T', queueId: 0 }, { offset: 0 });
+      connection.direct.beginAt(BROKER_A, { group, topic: 'my_T', queueId: 0 }, { offset: 0 });
     await Promise.all(names.map(begin));
     await it.giveUp('z', await first('my_T'));
     const { groups, groupsOmitted } = await admin.readMessageLife(
@@ -138,7 +136,7 @@ test('the failure of one message of a batch is not told of the others', () =>
     const [good, bad] = await it.stored('my_T');
     assert(good !== undefined && bad?.messageId === good.messageId, 'two messages with one id');
     await connection.direct.beginAt(
-      BROKER,
+      BROKER_A,
       { group: 'g', topic: 'my_T', queueId: 0 },
       { offset: 2 },
     );
@@ -156,7 +154,7 @@ test('in a failed batch with more copies than a search returns, no message is ca
       Array.from({ length: 40 }, (_, at) => ({ topic: 'my_T', body: `${at}` })),
     );
     await connection.direct.beginAt(
-      BROKER,
+      BROKER_A,
       { group: 'g', topic: 'my_T', queueId: 0 },
       { offset: 40 },
     );
@@ -183,7 +181,7 @@ test.each([
       const [message] = await it.stored('T');
       assert(message !== undefined, 'a message');
       await connection.direct.beginAt(
-        BROKER,
+        BROKER_A,
         { group: 'g', topic: 'T', queueId: 0 },
         { offset: 1 },
       );

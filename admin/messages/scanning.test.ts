@@ -1,13 +1,14 @@
 import { expect, test } from 'vitest';
 import { Producer } from '../../client/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { NAME_SERVER, withCluster } from '../../test/fakes/real-cluster.ts';
+import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
+import { NAME_SERVER, singleBrokers } from '../../simulation/clusters/specs.ts';
 import { lookUpMasters } from '../brokers/masters.ts';
 import { connect } from '../connection.ts';
 import { type MessageScan, scanMessages } from './scanning.ts';
 
 test('the pages of a scan have each selected message once, in the order of time', () =>
-  withCluster(1, 2, async (runtime) => {
+  SimulatedCluster.run(singleBrokers(2), async ({ runtime }) => {
     await using connection = connect(runtime, { nameServers: [NAME_SERVER] });
     await connection.admin.putTopic({ topic: 'orders', readQueues: 2, writeQueues: 2 });
     await sleep(runtime.clock, 100);

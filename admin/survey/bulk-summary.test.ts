@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { sleep } from '../../runtime/mod.ts';
+import { BROKER_A, NAME_SERVER } from '../../simulation/clusters/specs.ts';
 import { withAdminWorld } from '../../test/fakes/admin-world.ts';
-import { NAME_SERVER } from '../../test/fakes/real-cluster.ts';
 import { connect } from '../connection.ts';
 import { readBulkSummary } from './bulk-summary.ts';
 
@@ -16,7 +16,7 @@ test('without a summary from the broker, a lite group still has the lag of its l
       for (const name of ['a', 'a', 'unwanted']) await lite.send(name, 'm');
       await sleep(it.runtime.clock, 5000);
       await using connection = connect(it.runtime, { nameServers: [NAME_SERVER] });
-      const { groups } = await readBulkSummary(connection, '127.0.0.1:10911');
+      const { groups } = await readBulkSummary(connection, BROKER_A);
       expect(groups).toEqual([['agents', ['sessions'], 0, 1, 2, expect.closeTo(5000, -3), 0]]);
     },
     1,

@@ -2,13 +2,11 @@ import { expect, test, vi } from 'vitest';
 import { Consumer, newGroupConfig, Producer, RemoteRefusal } from '../../client/mod.ts';
 import { type Command, Failure, responseCodes } from '../../protocol/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
+import { BROKER_A, BROKER_B, NAME_SERVER } from '../../simulation/clusters/specs.ts';
 import { type AdminWorld, joinIdleMember, withAdminWorld } from '../../test/fakes/admin-world.ts';
-import { NAME_SERVER } from '../../test/fakes/real-cluster.ts';
 import { type Connection, connect } from '../connection.ts';
 import { diagnoseGroup } from '../mod.ts';
 import { Surveyor } from './surveyor.ts';
-
-const BROKER = '127.0.0.1:10911';
 
 /** Five orders, of which `billing` has consumed two and given one up a minute ago. */
 function withOrders(body: (connection: Connection, world: AdminWorld) => Promise<void>) {
@@ -19,7 +17,7 @@ function withOrders(body: (connection: Connection, world: AdminWorld) => Promise
     await sleep(world.runtime.clock, 20_000);
     await world.send('orders', ['c', 'd', 'e']);
     const queue = { group: 'billing', topic: 'orders', queueId: 0 };
-    await connection.direct.beginAt(BROKER, queue, { offset: 2 });
+    await connection.direct.beginAt(BROKER_A, queue, { offset: 2 });
     for (const first of (await world.stored('orders')).slice(0, 1)) {
       await world.giveUp('billing', first);
     }
@@ -67,7 +65,7 @@ test('the age of the lag follows the offsets, and a member counts once', () =>
     const lagSeconds = async () => ((await read(connection)).groups[0]?.lagMs ?? 0) / 1000;
     expect(await lagSeconds()).toBeCloseTo(30, 0);
     const queue = { group: 'billing', topic: 'orders', queueId: 0 };
-    await connection.direct.beginAt(BROKER, queue, { offset: 1 });
+    await connection.direct.beginAt(BROKER_A, queue, { offset: 1 });
     expect(await lagSeconds()).toBeCloseTo(50, 0);
     await using _member = await Consumer.start(runtime, {
       nameServers: NAME_SERVER,
@@ -99,9 +97,9 @@ test('a broker without the summary gives the same lag through bulk requests', ()
 test('many groups come in pages, and never cost a request each', () =>
   withOrders(async (connection) => {
     const names = Array.from({ length: 2000 }, (_, index) => `${'g'.repeat(200)}${index}`);
-    await connection.direct.putGroups(BROKER, names.map(newGroupConfig));
+    await connection.direct.putGroups(BROKER_A, names.map(newGroupConfig));
     const pages = [];
-    for await (const page of connection.survey.summary(BROKER)) pages.push(page);
+    for await (const page of connection.survey.summary(BROKER_A)) pages.push(page);
     expect(pages.length).toBeGreaterThan(1);
     const all = ['billing', ...names].toSorted();
     expect((await read(connection)).groups.map(({ group }) => group)).toEqual(all);
@@ -115,7 +113,7 @@ test('many groups come in pages, and never cost a request each', () =>
 
 test('a member that never reads has an unknown lag at first, and then all messages', () =>
   withOrders(async (connection, world) => {
-    const idle = { broker: BROKER, group: 'idle', topic: 'orders' };
+    const idle = { broker: BROKER_A, group: 'idle', topic: 'orders' };
     await using _member = await joinIdleMember(world, idle);
     const lag = async () =>
       (await read(connection)).groups.find(({ group }) => group === 'idle')?.lag;
@@ -127,8 +125,8 @@ test('a member that never reads has an unknown lag at first, and then all messag
 test('a group without members is not up to date while a broker that it has never read has messages', () =>
   withOrders(async (connection) => {
     const queue = { group: 'audit', topic: 'orders', queueId: 0 };
-    await connection.direct.beginAt('127.0.0.1:11011', queue, { offset: 0 });
-    await connection.direct.beginAt(BROKER, { ...queue, group: 'billing' }, { offset: 5 });
+    await connection.direct.beginAt(BROKER_B, queue, { offset: 0 });
+    await connection.direct.beginAt(BROKER_A, { ...queue, group: 'billing' }, { offset: 5 });
     expect((await read(connection)).groups).toMatchObject([
       { group: 'audit', lag: null },
       { group: 'billing', lag: 0 },
@@ -143,7 +141,7 @@ test('the lag of a POP group is that of the topics of all its members', () =>
   withOrders(async (connection, world) => {
     await world.createTopic('other');
     // A proxy registers its clients with this type.
-    const member = { broker: BROKER, group: 'billing', consumeType: 'CONSUME_ACTIVELY' };
+    const member = { broker: BROKER_A, group: 'billing', consumeType: 'CONSUME_ACTIVELY' };
     await using _first = await joinIdleMember(world, { ...member, topic: 'orders' });
     await world.popClient({ consumerGroup: 'billing', topic: 'orders' }).pop({ maxMsgNums: 1 });
     await using _second = await joinIdleMember(world, { ...member, topic: 'other' });
@@ -164,7 +162,7 @@ test('a queue that is taken from a topic counts as lag until its groups have con
       await using producer = Producer.start(world.runtime, { nameServers: NAME_SERVER });
       const queue = { topic: 'orders', brokerName: 'broker-a', queueId: 1 };
       await producer.send({ topic: 'orders', body: 'a' }, { queue });
-      await connection.direct.beginAt(BROKER, { ...queue, group: 'g' }, { offset: 0 });
+      await connection.direct.beginAt(BROKER_A, { ...queue, group: 'g' }, { offset: 0 });
       await resize(1);
       expect(await read(connection)).toMatchObject({
         orders: { unreadQueues: 0 },

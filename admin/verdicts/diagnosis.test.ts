@@ -1,8 +1,8 @@
 import { expect, test, vi } from 'vitest';
 import { Consumer } from '../../client/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
+import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
 import { joinSlowMember, withAdminWorld } from '../../test/fakes/admin-world.ts';
-import { NAME_SERVER } from '../../test/fakes/real-cluster.ts';
 import * as admin from '../mod.ts';
 
 test("a message that Gantry's own consumer never finishes is named with its member", () =>
@@ -59,11 +59,12 @@ test.each([
 );
 
 test('time that the broker has not seen pass brings no message near its expiry', () =>
-  withAdminWorld(1, async (it) => {
+  withAdminWorld(1, async (it, cluster) => {
     const { clock } = it.runtime;
     await using connection = admin.connect(it.runtime, { nameServers: [NAME_SERVER] });
     await it.createTopic('T');
     await it.send('T', ['a']);
+    for (const { host } of cluster.servers) host.jumpClock(70 * 3_600_000);
     const wallMs = clock.wallMs.bind(clock);
     vi.spyOn(clock, 'wallMs').mockImplementation(() => wallMs() + 70 * 3_600_000);
     await using _member = await joinSlowMember(it, ['g'], 1);

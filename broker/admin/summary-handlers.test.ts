@@ -2,23 +2,22 @@ import { expect, test } from 'vitest';
 import { subscriptionGroupConfig, subscriptionGroupList } from '../../protocol/bodies/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
-import { withCluster } from '../../test/fakes/real-cluster.ts';
-
-const BROKER = '127.0.0.1:10911';
+import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
+import { BROKER_A, singleBrokers } from '../../simulation/clusters/specs.ts';
 
 test('a cursor works once, and only eight summaries are kept or made at a time', () =>
-  withCluster(1, 1, async (runtime) => {
+  SimulatedCluster.run(singleBrokers(1), async ({ runtime }) => {
     await using remoting = new RemotingClient(runtime);
     const names = Array.from({ length: 1600 }, (_, index) => `${'g'.repeat(240)}${index}`);
     const usual = subscriptionGroupConfig.fallback();
     const groupConfigList = names.map((groupName) => ({ ...usual, groupName }));
-    await remoting.request(BROKER, brokerRequests.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST, {
+    await remoting.request(BROKER_A, brokerRequests.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST, {
       header: {},
       body: subscriptionGroupList.encode({ groupConfigList }),
     });
     const ask = async (cursor?: string) => {
       const request = { header: { cursor } };
-      return (await remoting.request(BROKER, brokerRequests.GET_BROKER_SUMMARY, request)).header;
+      return (await remoting.request(BROKER_A, brokerRequests.GET_BROKER_SUMMARY, request)).header;
     };
     const oldest = await ask();
     const atOnce = await Promise.allSettled(Array.from({ length: 9 }, () => ask()));

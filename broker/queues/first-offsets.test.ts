@@ -1,18 +1,20 @@
 /** Two broker groups. Each queue has lost its first message, so a new group may start at its end. */
+
 import { expect, test } from 'vitest';
 import { topicConfigAndQueueMapping } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, type RequestHeader, responseCodes } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
+import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
+import { BROKER_A, BROKER_B, singleBrokers } from '../../simulation/clusters/specs.ts';
 import { PopClient } from '../../simulation/mod.ts';
 import { sendHeader } from '../../test/fakes/broker-world.ts';
 import { ordersHeader } from '../../test/fakes/pop-world.ts';
-import { withCluster } from '../../test/fakes/real-cluster.ts';
 
 type Requests = typeof brokerRequests;
 type World = ReturnType<typeof toolsOf>;
 
-const [A, B] = ['127.0.0.1:10911', '127.0.0.1:11011'];
+const [A, B] = [BROKER_A, BROKER_B];
 const HOUR_MS = 3_600_000;
 const PLACE = { consumerGroup: 'g', topic: 'orders' };
 const NEW = responseCodes.QUERY_NOT_FOUND;
@@ -50,7 +52,7 @@ function toolsOf(runtime: Runtime, client: RemotingClient) {
 
 /** Every queue has the offsets 1 to 3. */
 function withOldQueues(body: (world: World) => Promise<void>): Promise<void> {
-  return withCluster(1, 2, async (runtime) => {
+  return new SimulatedCluster(singleBrokers(2)).run(async ({ runtime }) => {
     await using client = new RemotingClient(runtime);
     const world = toolsOf(runtime, client);
     const sendToAll = async (text: string): Promise<void> => {
@@ -71,7 +73,7 @@ function withOldQueues(body: (world: World) => Promise<void>): Promise<void> {
     for (const text of 'abc') await sendToAll(text);
     await world.wait(1000);
     await body(world);
-  });
+  }, 24 * HOUR_MS);
 }
 
 test('a group with an offset in the topic, on any broker, begins at the first message', () =>

@@ -1,4 +1,5 @@
 /** For each kind of reader: nothing that it waits for goes early, or else it is counted. */
+
 import { describe, expect, test } from 'vitest';
 import {
   heartbeatData,
@@ -8,14 +9,15 @@ import {
 } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, CLIENT_ID, type RequestHeader } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
+import { nameServerProgram } from '../../simulation/clusters/servers.ts';
 import { BROKER_AT, brokerConfig, pullHeader } from '../../test/fakes/broker-world.ts';
 import { ordersHeader } from '../../test/fakes/pop-world.ts';
-import { NAME_SERVER, runNameServer } from '../../test/fakes/real-cluster.ts';
 import { SmallDisk } from '../../test/fakes/small-disk.ts';
 import { type Broker, startBroker } from '../mod.ts';
 
 type Requests = typeof brokerRequests;
 
+const NAME_SERVER = '127.0.0.1:9876';
 const OTHER_AT = '127.0.0.1:11011';
 const MINUTE_MS = 60_000;
 const GROUP = 'slow';
@@ -117,7 +119,10 @@ class Scene {
   }
 
   async startNameServer(): Promise<void> {
-    this.#names = await runNameServer(this.it.world.runtime);
+    const { host, runtime } = this.it.world;
+    await nameServerProgram(host, [], (names) => {
+      this.#names = names;
+    })(runtime);
   }
 
   async stopNameServer(): Promise<void> {

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { CommandError } from '../../command/mod.ts';
 import type { PodLine } from '../../local/mod.ts';
-import { simulated } from '../../simulation/mod.ts';
-import { FakeCluster } from '../../test/fakes/cluster.ts';
+import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
+import { NAME_SERVER, singleBrokers } from '../../simulation/clusters/specs.ts';
 import { absentOf, doubtNotFound, findAbsence } from './absent-brokers.ts';
 
 const pod = (name: string, role: string, state: PodLine['state']): PodLine => ({
@@ -44,10 +44,9 @@ test.each([
   [0, 'No broker has registered with'],
   [1, undefined],
 ])('of %i brokers that have registered it is said: %s', (brokers, sentence) =>
-  simulated(1, async (runtime) => {
-    await using cluster = await FakeCluster.start(runtime, brokers);
+  SimulatedCluster.run(singleBrokers(brokers), async ({ runtime }) => {
     const told = await findAbsence(runtime, {
-      addresses: [cluster.nameServers],
+      addresses: [NAME_SERVER],
       state: '/there/is/none',
     });
     expect(told === undefined).toBe(sentence === undefined);
@@ -60,9 +59,8 @@ test.each([
   [1, undefined, 'NotFound'],
   [0, Object.assign(new Error('ENOENT'), { syscall: 'open' }), 'NotFound'],
 ])('with %i brokers, "not found" with the cause %s ends as %s', (brokers, cause, exit) =>
-  simulated(1, async (runtime) => {
-    await using cluster = await FakeCluster.start(runtime, brokers);
-    const target = { addresses: [cluster.nameServers], state: '/there/is/none' };
+  SimulatedCluster.run(singleBrokers(brokers), async ({ runtime }) => {
+    const target = { addresses: [NAME_SERVER], state: '/there/is/none' };
     const error = new CommandError('NotFound', 'There is no such thing', { cause });
     expect(await doubtNotFound(error, runtime, target)).toMatchObject({ exit });
   }),

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { Admin } from '../../client/mod.ts';
+import { BROKER_A, NAME_SERVER } from '../../simulation/clusters/specs.ts';
 import { withAdminWorld } from '../../test/fakes/admin-world.ts';
 import { FakeInvocation } from '../../test/fakes/invocation.ts';
-import { NAME_SERVER } from '../../test/fakes/real-cluster.ts';
 import { doctor } from './doctor.ts';
 
 test('prints the findings, and fails only if one is critical', () =>
@@ -14,7 +14,7 @@ test('prints the findings, and fails only if one is critical', () =>
       expect(healthy.printed).toEqual(['No problems found']);
 
       await using admin = Admin.start(world.runtime, { nameServers: NAME_SERVER });
-      await admin.updateBrokerConfig('127.0.0.1:10911', { brokerPermission: '4' });
+      await admin.updateBrokerConfig(BROKER_A, { brokerPermission: '4' });
       expect(await world.json((it) => doctor(it, {}))).toMatchObject([
         { kind: 'masterReadOnly', severity: 'warning', subject: { name: 'broker-a' } },
       ]);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
 import { withAdminWorld } from '../../test/fakes/admin-world.ts';
-import { NAME_SERVER } from '../../test/fakes/real-cluster.ts';
 import { findNearTopic } from './near-topic.ts';
 
 test('a topic is suggested only if its name is similar to the one in the error', () =>

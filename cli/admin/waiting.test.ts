@@ -1,10 +1,11 @@
 /** Transactions that nobody has ended, and messages that wait for their time, on real brokers. */
+
 import { expect, test } from 'vitest';
 import { Producer, TransactionProducer } from '../../client/mod.ts';
 import { parseOffsetMessageId } from '../../protocol/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
+import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
 import { withAdminWorld } from '../../test/fakes/admin-world.ts';
-import { NAME_SERVER } from '../../test/fakes/real-cluster.ts';
 import { changeConfig } from './brokers/settings.ts';
 import { countDelayed, listDelayed } from './delayed/delayed-messages.ts';
 import { doctor } from './doctor.ts';

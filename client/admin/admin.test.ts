@@ -1,76 +1,81 @@
 import { describe, expect, test } from 'vitest';
-import { simulated } from '../../simulation/mod.ts';
-import { FakeCluster } from '../../test/fakes/cluster.ts';
-import { Producer } from '../producer/producer.ts';
-import { Admin } from './admin.ts';
+import { consumeStats } from '../../protocol/bodies/mod.ts';
+import { type TopicT, withTopic } from '../../test/fakes/client/topic-t.ts';
 
-function world(
-  seed: number,
-  body: (cluster: FakeCluster, admin: Admin) => Promise<void>,
-): Promise<void> {
-  return simulated(seed, async (runtime) => {
-    await using cluster = await FakeCluster.start(runtime, 2);
-    const { nameServers } = cluster;
-    cluster.topics.set('T', 2);
-    await using producer = Producer.start(runtime, { nameServers });
-    for (let count = 0; count < 8; count++) await producer.send({ topic: 'T', body: 'x' });
-    await using admin = Admin.start(runtime, { nameServers });
-    await body(cluster, admin);
+/** Two brokers. The topic has two queues on each, and eight messages. */
+function world(body: (it: TopicT) => Promise<void>): Promise<void> {
+  return withTopic({ brokers: 2, queues: 2 }, async (it) => {
+    await it.send(8);
+    await body(it);
   });
 }
 
 describe('Admin', () => {
   test('lists clusters and every broker, the dead ones with what is wrong', () =>
-    world(1, async (cluster, admin) => {
+    world(async ({ cluster, brokers, admin }) => {
       const { clusters } = await admin.clusterInfo();
-      expect(clusters).toEqual(new Map([['c', ['broker-a', 'broker-b']]]));
-      const [first] = cluster.brokers;
-      if (first !== undefined) await cluster.stopBroker(first);
+      expect(clusters).toEqual(new Map([['DefaultCluster', ['broker-a', 'broker-b']]]));
+      const [first] = brokers;
+      await cluster.killUnnoticed(first);
       const [dead, alive] = await admin.brokers();
       expect(dead).toMatchObject({ brokerName: 'broker-a', runtimeInfo: undefined });
-      expect(dead?.error?.message).toContain('127.0.0.1:10911');
-      expect(alive).toMatchObject({ brokerName: 'broker-b', brokerId: 0, cluster: 'c' });
-      expect(alive?.runtimeInfo?.get('brokerVersionDesc')).toBe('fake');
+      expect(dead?.error?.message).toContain(first.routedAddress);
+      expect(alive).toMatchObject({
+        brokerName: 'broker-b',
+        brokerId: 0,
+        cluster: 'DefaultCluster',
+      });
+      expect(alive?.runtimeInfo?.get('brokerVersionDesc')).toBe('V5_3_3');
     }));
 
   test('makes a topic on a cluster, or on one broker', () =>
-    world(2, async (cluster, admin) => {
-      const attributes = { 'message.type': 'FIFO', gone: undefined };
-      const all = await admin.putTopic({ topic: 'N', cluster: 'c', readQueues: 3, attributes });
-      expect(all).toEqual(cluster.brokers.map(({ address }) => address));
-      expect(cluster.brokers[0]?.sends.at(-1)).toMatchObject({
-        code: 17,
+    world(async ({ tap, brokers, admin }) => {
+      const attributes = { 'message.type': 'FIFO', 'reserve.time': undefined };
+      await admin.putTopic({ topic: 'N', attributes: { 'reserve.time': '3' } });
+      const all = await admin.putTopic({
+        topic: 'N',
+        cluster: 'DefaultCluster',
+        readQueues: 3,
+        attributes,
+      });
+      expect(all).toEqual(brokers.map(({ routedAddress }) => routedAddress));
+      expect(tap.sentTo(brokers[0], ['UPDATE_AND_CREATE_TOPIC']).at(-1)).toMatchObject({
         fields: {
           topic: 'N',
           readQueueNums: '3',
           writeQueueNums: '8',
           perm: '6',
-          attributes: '+message.type=FIFO,-gone',
+          attributes: '+message.type=FIFO,-reserve.time',
         },
       });
-      expect(await admin.putTopic({ topic: 'N', broker: 'broker-b' })).toEqual(['127.0.0.1:11011']);
-      expect(await admin.putTopic({ topic: 'N', broker: '127.0.0.1:10911' })).toEqual([
-        '127.0.0.1:10911',
+      expect(await admin.putTopic({ topic: 'N', broker: 'broker-b' })).toEqual([
+        brokers[1].routedAddress,
+      ]);
+      expect(await admin.putTopic({ topic: 'N', broker: 'broker-a0:10911' })).toEqual([
+        'broker-a0:10911',
       ]);
       const unknown = admin.putTopic({ topic: 'N', broker: 'nobody' });
       await expect(unknown).rejects.toThrow('brokers are: broker-a, broker-b');
       const nowhere = admin.putTopic({ topic: 'N', cluster: 'd' });
-      await expect(nowhere).rejects.toThrow('clusters are: c');
+      await expect(nowhere).rejects.toThrow('clusters are: DefaultCluster');
       await expect(admin.putTopic({ topic: 'a b' })).rejects.toMatchObject({
         name: 'InvalidParameter',
       });
     }));
 
   test('removes a topic from the brokers and from the routes', () =>
-    world(3, async (cluster, admin) => {
+    world(async ({ brokers, admin }) => {
       expect(await admin.deleteTopic('T')).toHaveLength(2);
-      expect(cluster.brokers.map(({ sends }) => sends.at(-1)?.code)).toEqual([215, 215]);
+      for (const { address } of brokers) {
+        expect(await admin.findTopicConfig(address, 'T')).toBeUndefined();
+      }
       expect(await admin.findRoute('T')).toBeUndefined();
-      expect(await admin.topics()).toEqual(['TBW102']);
+      const topics = await admin.topics();
+      expect([topics.includes('T'), topics.includes('TBW102')]).toEqual([false, true]);
     }));
 
   test('tells how full the queues of a topic are', () =>
-    world(4, async (_cluster, admin) => {
+    world(async ({ admin }) => {
       const status = await admin.topicStatus('T');
       expect(
         status.map(({ brokerName, queueId, offsetMax }) => [brokerName, queueId, offsetMax]),
@@ -84,11 +89,14 @@ describe('Admin', () => {
     }));
 
   test('tells how far a group is, as far as brokers know it', () =>
-    world(5, async (cluster, admin) => {
-      cluster.brokers[1]?.offsets.set('g T 0', 1);
-      const progress = await admin.consumerProgress('g', 'T');
-      expect(progress.tps).toBe(3);
-      expect(progress.queues).toMatchObject([
+    world(async ({ tap, brokers, admin, direct }) => {
+      await direct.beginAt(
+        brokers[1].address,
+        { group: 'g', topic: 'T', queueId: 0 },
+        { offset: 1 },
+      );
+      const { queues } = await admin.consumerProgress('g', 'T');
+      expect(queues.filter(({ consumerOffset }) => consumerOffset > 0)).toMatchObject([
         {
           topic: 'T',
           brokerName: 'broker-b',
@@ -99,23 +107,35 @@ describe('Admin', () => {
         },
       ]);
       expect(await admin.consumerProgress('nobody')).toEqual({ tps: 0, queues: [] });
+      const body = consumeStats.encode({ consumeTps: 1.5, offsetTable: new Map() });
+      for (const broker of brokers) {
+        tap.answer(broker, ['GET_CONSUME_STATS'], () => ({ code: 0, body }));
+      }
+      expect((await admin.consumerProgress('g', 'T')).tps).toBe(3);
     }));
 
   test('shows settings and changes them', () =>
-    world(6, async (cluster, admin) => {
-      const settings = await admin.brokerConfig('127.0.0.1:10911');
-      expect(settings).toEqual(
-        new Map([
-          ['brokerName', 'a'],
-          ['regionId', 'C\\x=y'],
-        ]),
-      );
-      await admin.updateBrokerConfig('127.0.0.1:10911', { path: 'C\\x', other: '1' });
-      expect(cluster.brokers[0]?.sends.at(-1)?.body.toString()).toBe('path=C\\\\x\nother=1\n');
-      expect(await admin.nameServerConfig()).toEqual(
-        new Map([[cluster.nameServers, new Map([['listenPort', '9876']])]]),
-      );
-      await admin.updateNameServerConfig({ a: 'b' });
-      expect(cluster.asked.at(-1)?.body.toString()).toBe('a=b\n');
+    world(async ({ nameServers, brokers, admin }) => {
+      const [{ address }] = brokers;
+      await admin.updateBrokerConfig(address, { traceOn: 'false' });
+      expect(Object.fromEntries(await admin.brokerConfig(address))).toMatchObject({
+        brokerName: 'broker-a',
+        traceOn: 'false',
+      });
+      await admin.updateNameServerConfig({ orderMessageEnable: 'true' });
+      const settings = (await admin.nameServerConfig()).get(nameServers) ?? [];
+      expect(Object.fromEntries(settings)).toMatchObject({
+        listenPort: '9876',
+        orderMessageEnable: 'true',
+      });
+    }));
+
+  test('escapes the settings that it sends, and takes those of an answer as they are', () =>
+    world(async ({ admin, brokers: [broker], tap }) => {
+      const answer = { code: 0, body: Buffer.from('path=C\\x=y\n') };
+      tap.answer(broker, ['GET_BROKER_CONFIG', 'UPDATE_BROKER_CONFIG'], () => answer);
+      expect(await admin.brokerConfig(broker.address)).toEqual(new Map([['path', 'C\\x=y']]));
+      await admin.updateBrokerConfig(broker.address, { path: 'C\\x', other: '1' });
+      expect(tap.requests.at(-1)?.body.toString()).toBe('path=C\\\\x\nother=1\n');
     }));
 });

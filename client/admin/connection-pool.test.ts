@@ -1,19 +1,19 @@
 import { expect, test } from 'vitest';
 import { brokerRequests } from '../../protocol/mod.ts';
-import { simulated } from '../../simulation/mod.ts';
-import { FakeCluster } from '../../test/fakes/cluster.ts';
+import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
+import { singleBrokers } from '../../simulation/clusters/specs.ts';
+import { addressesOf } from '../../test/cluster/running-cluster.ts';
 import { ConnectionPool } from './connection-pool.ts';
 
 type Ask = (address: string) => Promise<unknown>;
 
 /** Three brokers, and calls that may have two connections. */
 function world(body: (calls: ConnectionPool, ask: Ask, brokers: string[]) => Promise<void>) {
-  return simulated(1, async (runtime) => {
-    await using cluster = await FakeCluster.start(runtime, 3);
+  return SimulatedCluster.run(singleBrokers(3), async (cluster) => {
     const limits = { connectTimeoutMs: 1000, callTimeoutMs: 2000, connectionsMax: 2 };
-    const calls = new ConnectionPool(runtime, limits);
+    const calls = new ConnectionPool(cluster.runtime, limits);
     const { GET_BROKER_RUNTIME_INFO: row } = brokerRequests;
-    const addresses = cluster.brokers.map(({ address }) => address);
+    const addresses = addressesOf(cluster, 'broker');
     await body(calls, (address) => calls.request(address, row, { header: {} }), addresses);
     await calls.close();
   });

@@ -1,9 +1,10 @@
-import { describe, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { brokerRequests } from '../../protocol/mod.ts';
 import { dispatcher, RemotingServer } from '../../remoting/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
+import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
+import { singleBrokers } from '../../simulation/clusters/specs.ts';
 import { simulated } from '../../simulation/mod.ts';
-import { FakeCluster } from '../../test/fakes/cluster.ts';
 import * as groups from './calls/groups.ts';
 import * as messages from './calls/messages.ts';
 import * as servers from './calls/servers.ts';
@@ -14,29 +15,16 @@ import { isOwnGroup, topicKind } from './name-kinds.ts';
 
 const LIMITS = { connectTimeoutMs: 1000, callTimeoutMs: 2000, connectionsMax: 2 };
 
-function world(
-  seed: number,
-  body: (admin: DirectAdmin, addresses: readonly string[]) => Promise<void>,
-): Promise<void> {
-  return simulated(seed, async (runtime) => {
-    await using cluster = await FakeCluster.start(runtime, 3);
+test('asks the process at an address, with no name server in between', () =>
+  SimulatedCluster.run({ ...singleBrokers(1), nameServers: 0 }, async ({ runtime }) => {
     await using admin = DirectAdmin.start(runtime, LIMITS);
-    await body(
-      admin,
-      cluster.brokers.map(({ address }) => address),
+    expect((await admin.runtimeInfo('broker-a0:10911', {})).get('brokerVersionDesc')).toBe(
+      'V5_3_3',
     );
-  });
-}
-
-describe('DirectAdmin', () => {
-  test('asks the process at an address, with no name server in between', () =>
-    world(1, async (admin, [address = '']) => {
-      expect((await admin.runtimeInfo(address, {})).get('brokerVersionDesc')).toBe('fake');
-      await expect(admin.runtimeInfo('127.0.0.1:9', {})).rejects.toMatchObject({
-        name: 'NetworkError',
-      });
-    }));
-});
+    await expect(admin.runtimeInfo('broker-a0:9', {})).rejects.toMatchObject({
+      name: 'NetworkError',
+    });
+  }));
 
 test('a call has the limits of its last object argument, or else those of `within`', () =>
   simulated(2, async (runtime) => {

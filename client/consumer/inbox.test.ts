@@ -1,10 +1,9 @@
 /** Tests the rules of `for await` over consumers and readers. */
+
 import { expect, test } from 'vitest';
-import { type ConsumerWorld, withMessages } from '../../test/fakes/client/consumer-world.ts';
+import { withMessages } from '../../test/fakes/client/topic-t.ts';
 import type { ReceivedMessage } from '../messages/message.ts';
 import { Reader } from './reader.ts';
-
-const committed = ({ cluster }: ConsumerWorld) => cluster.brokers[0]?.offsets.get('g T 0');
 
 test('a message is done when the loop goes on; after break or an error the next loop gets it', () =>
   withMessages('abcd', async (world) => {
@@ -22,8 +21,8 @@ test('a message is done when the loop goes on; after break or an error the next 
     };
     await expect(failing()).rejects.toThrow('a bug');
     await consumer.close();
-    expect([seen, committed(world)]).toEqual(['abbc', 2]);
-    expect(world.cluster.brokers[0]?.handedBack).toEqual([]);
+    expect([seen, await world.committed()]).toEqual(['abbc', [2]]);
+    expect(world.handedBack()).toEqual([]);
   }));
 
 test('retry hands a message back, and ack finishes one before break', () =>
@@ -37,8 +36,8 @@ test('retry hands a message back, and ack finishes one before break', () =>
       }
     }
     await consumer.close();
-    expect(committed(world)).toBe(2);
-    expect(world.cluster.brokers[0]?.handedBack).toMatchObject([{ offset: 0 }]);
+    expect(await world.committed()).toEqual([2]);
+    expect(world.handedBack()).toMatchObject([{ offset: '0' }]);
   }));
 
 test('without autoAck, up to `concurrency` messages are open until the application ends them', () =>
@@ -49,12 +48,12 @@ test('without autoAck, up to `concurrency` messages are open until the applicati
       for await (const message of consumer.messages({ autoAck: false })) open.push(message);
     })();
     await world.pass(6000);
-    expect([open.length, committed(world)]).toEqual([3, 0]);
+    expect([open.length, await world.committed()]).toEqual([3, [0]]);
     for (const message of open.slice(0, 1)) consumer.ack(message);
     await world.pass(6000);
-    expect([open.length, committed(world)]).toEqual([4, 1]);
+    expect([open.length, await world.committed()]).toEqual([4, [1]]);
     await Promise.all([consumer.close(), loop]);
-    expect(committed(world)).toBe(1);
+    expect(await world.committed()).toEqual([1]);
   }));
 
 test('close ends a loop after its current message, and does not hang inside the loop', () =>
@@ -65,10 +64,10 @@ test('close ends a loop after its current message, and does not hang inside the 
       await world.pass(3000);
     }
     await first.close();
-    expect(committed(world)).toBe(1);
+    expect(await world.committed()).toEqual([1]);
     const second = await world.consume();
     for await (const _message of second) await second.close();
-    expect(committed(world)).toBe(1);
+    expect(await world.committed()).toEqual([1]);
   }));
 
 test('a signal ends a loop that waits, and the consumer stays open', () =>
@@ -81,16 +80,16 @@ test('a signal ends a loop that waits, and the consumer stays open', () =>
     };
     await expect(loop()).rejects.toThrow('enough');
     await world.pass(6000);
-    expect(committed(world)).toBe(2);
+    expect(await world.committed()).toEqual([2]);
     await using other = await world.consume({ onMessage: () => undefined });
     expect(() => other.messages()).toThrow('has onMessage');
   }));
 
 test('a reader gives its loop the messages in order, and pulls no faster than the loop', () =>
-  withMessages('x'.repeat(70), async ({ cluster, nameServers, pass, runtime }) => {
+  withMessages('x'.repeat(70), async ({ tap, runtime, nameServers, brokers, pass }) => {
     const reader = await Reader.start(runtime, { nameServers, topic: 'T', startFrom: 'first' });
     await pass(1000);
-    expect(cluster.brokers[0]?.pulls).toHaveLength(1);
+    expect(tap.sentTo(brokers[0], ['PULL_MESSAGE'])).toHaveLength(1);
     let next = 0;
     for await (const { queueOffset } of reader) {
       expect(queueOffset).toBe(next++);

@@ -1,19 +1,21 @@
 /** Tests that a slow handler holds back only what must wait for it. */
+
 import { expect, test } from 'vitest';
 import { sleep } from '../../runtime/mod.ts';
-import { withMessages } from '../../test/fakes/client/consumer-world.ts';
+import { withMessages } from '../../test/fakes/client/topic-t.ts';
 import { withClientWorld } from '../../test/fakes/client-world.ts';
-import { Admin, PopConsumer, Producer, showQueue } from '../mod.ts';
+import { Admin, PopConsumer, Producer } from '../mod.ts';
 
 const subscriptions = { orders: '*' };
 
 test('a member follows its group while a queue that it has lost is still busy', () =>
-  withMessages('a', async ({ cluster, consume, pass }) => {
-    cluster.topics.set('U', 1);
+  withMessages('a', async ({ pass, setQueues, consume }) => {
+    await setQueues(1, 'U');
     const both = { subscriptions: { T: '*', U: '*' } };
     const work = Promise.withResolvers<void>();
     const slow = await consume({ ...both, instanceName: 'z', onMessage: () => work.promise });
-    const assigned = () => slow.assigned.map(showQueue).map((name) => name[0]);
+    const assigned = () =>
+      slow.assigned.map(({ topic }) => topic).filter((it) => it in both.subscriptions);
     await pass(1000);
     const other = await consume({ ...both, instanceName: 'a', onMessage: () => undefined });
     await pass(25_000);

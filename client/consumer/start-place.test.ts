@@ -1,25 +1,30 @@
 /** Tests what holds when `start` has resolved, for all that pull. */
+
 import { describe, expect, test } from 'vitest';
 import { brokerRequests } from '../../protocol/mod.ts';
-import { type ConsumerWorld, withMessages } from '../../test/fakes/client/consumer-world.ts';
+import { CLIENTS } from '../../test/cluster/running-cluster.ts';
+import { type TopicT, withMessages } from '../../test/fakes/client/topic-t.ts';
 import { withClientWorld } from '../../test/fakes/client-world.ts';
 import { Consumer, Producer, Reader, type ReceivedMessage } from '../mod.ts';
 import { StartPlace } from './start-place.ts';
 
 type Start = (
-  world: ConsumerWorld,
+  world: TopicT,
   onMessage: (message: ReceivedMessage) => void,
 ) => Promise<AsyncDisposable>;
 
 const kinds: Record<string, Start> = {
-  shared: ({ consume }, onMessage) => consume({ startFrom: 'last', onMessage }),
+  shared: ({ ageQueues, consume }, onMessage) => {
+    ageQueues();
+    return consume({ startFrom: 'last', onMessage });
+  },
   broadcasting: ({ consume }, onMessage) =>
     consume({ startFrom: 'last', assignment: 'all', onMessage }),
   reader: ({ nameServers, runtime }, onMessage) =>
     Reader.start(runtime, { nameServers, topic: 'T', onMessage }),
 };
 
-async function send({ nameServers, runtime }: ConsumerWorld, topic: string, body: string) {
+async function send({ nameServers, runtime }: TopicT, topic: string, body: string) {
   await using producer = Producer.start(runtime, { nameServers });
   await producer.send({ topic, body });
 }
@@ -29,8 +34,11 @@ describe.each(Object.entries(kinds))('%s: `last` gives all that is stored', (_na
     withMessages(['old'], async (world) => {
       const seen: number[] = [];
       await using _client = await start(world, ({ queueOffset }) => seen.push(queueOffset));
-      const queue = world.cluster.brokers[0]?.queue('T', 0) ?? [];
-      queue.push(...queue.map((old) => ({ ...old, queueOffset: 1 })));
+      // Whatever the client asks from now on reaches the broker only after the next message.
+      const { cluster } = world;
+      cluster.cut(CLIENTS, 'broker-a0');
+      await send({ ...world, runtime: cluster.bootClient('other') }, 'T', 'new');
+      await cluster.heal();
       await world.pass(1000);
       expect(seen).toEqual([1]);
     }));
@@ -39,11 +47,11 @@ describe.each(Object.entries(kinds))('%s: `last` gives all that is stored', (_na
     withMessages(['old'], async (world) => {
       const { cluster, pass } = world;
       const seen: string[] = [];
-      for (const broker of cluster.brokers) await cluster.stopBroker(broker);
+      world.brokers[0].host.crash();
       await pass(1000);
       await using _client = await start(world, ({ body }) => seen.push(body.toString()));
       await pass(100);
-      for (const broker of cluster.brokers) await cluster.startBroker(broker);
+      await cluster.heal();
       await send(world, 'T', 'new');
       await pass(25_000);
       expect(seen).toEqual(['new']);
@@ -51,12 +59,12 @@ describe.each(Object.entries(kinds))('%s: `last` gives all that is stored', (_na
 
   test('in a queue that was missing from the route at the start, and nothing older', () =>
     withMessages(['old'], async (world) => {
-      const { cluster, pass } = world;
+      const { hideQueues, pass, setQueues } = world;
       const seen: string[] = [];
-      cluster.topics.set('T', 0);
+      await hideQueues();
       await pass(1000);
       await using _client = await start(world, ({ body }) => seen.push(body.toString()));
-      cluster.topics.set('T', 1);
+      await setQueues(1);
       await send(world, 'T', 'new');
       await pass(60_000);
       expect(seen).toEqual(['new']);
@@ -85,23 +93,23 @@ test('a broadcasting member gets the first messages of a topic that is created l
       assignment: 'all',
       onMessage: ({ body }) => void seen.push(body.toString()),
     });
-    world.cluster.topics.set('later', 1);
+    await world.setQueues(1, 'later');
     await send(world, 'later', 'first');
     await world.pass(25_000);
     expect(seen).toEqual(['first']);
   }));
 
 test('no handler runs before the application has its consumer', () =>
-  withMessages('a', async ({ cluster, consume, pass }) => {
+  withMessages('a', async ({ pass, setQueues, consume, handedBack }) => {
     const topics = ['T', ...'abcdefgh'.split('')];
-    for (const topic of topics) cluster.topics.set(topic, 1);
+    for (const topic of topics) await setQueues(1, topic);
     const ids: string[] = [];
     await using consumer: Consumer = await consume({
       subscriptions: Object.fromEntries(topics.map((topic) => [topic, '*'])),
       onMessage: () => void ids.push(consumer.clientId),
     });
     await pass(1000);
-    expect([ids.length, cluster.brokers[0]?.handedBack]).toEqual([1, []]);
+    expect([ids.length, handedBack()]).toEqual([1, []]);
   }));
 
 test('a member that cannot consume until somebody acts says so, also without onError', () =>

@@ -1,6 +1,6 @@
 import * as api from '@opentelemetry/api';
 import { expect, test } from 'vitest';
-import { withMessages } from '../../test/fakes/client/consumer-world.ts';
+import { withMessages } from '../../test/fakes/client/topic-t.ts';
 import { keptTracing } from '../../test/fakes/client/tracing.ts';
 import { withClientWorld } from '../../test/fakes/client-world.ts';
 import { PopConsumer, Producer, TransactionProducer } from '../mod.ts';

@@ -2,9 +2,9 @@ import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { brokerRequests, PROPERTY } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
-import { NetworkError, type Runtime } from '../../runtime/mod.ts';
-import { BROKER_AT } from '../../test/fakes/broker-world.ts';
-import { NAME_SERVER, withCluster } from '../../test/fakes/real-cluster.ts';
+import { NetworkError } from '../../runtime/mod.ts';
+import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
+import { BROKER_A, NAME_SERVER, singleBrokers } from '../../simulation/clusters/specs.ts';
 import { Admin, BrokerInspector, type OutgoingMessage, type ReceivedMessage } from '../mod.ts';
 import { Producer, type ProducerOptions } from './producer.ts';
 
@@ -25,7 +25,7 @@ function world(
   options: Partial<ProducerOptions>,
   body: (it: World) => Promise<void>,
 ) {
-  return withCluster(1, 1, async (runtime: Runtime) => {
+  return SimulatedCluster.run(singleBrokers(1), async ({ runtime }) => {
     await using admin = Admin.start(runtime, { nameServers: NAME_SERVER });
     await admin.putTopic({ topic, readQueues: queues, writeQueues: queues });
     await using producer = Producer.start(runtime, { nameServers: NAME_SERVER, ...options });
@@ -37,7 +37,7 @@ function world(
       producer,
       stored: () =>
         Promise.all(
-          all.map((queue) => inspector.readMessages(BROKER_AT, queue, { from: 0, to: 10_000 })),
+          all.map((queue) => inspector.readMessages(BROKER_A, queue, { from: 0, to: 10_000 })),
         ),
       countBatches: () =>
         requests.mock.calls.filter(([, row]) => row === SEND_BATCH_MESSAGE).length,
@@ -150,7 +150,7 @@ test('a message that the broker refuses fails alone', () =>
 
 test('a broker with a small maxMessageSize gets the messages one by one', () =>
   world(1, {}, async ({ admin, countBatches, producer, stored }) => {
-    await admin.updateBrokerConfig(BROKER_AT, { maxMessageSize: '2048' });
+    await admin.updateBrokerConfig(BROKER_A, { maxMessageSize: '2048' });
     const burst = () => Promise.all(numbered(10, 1000).map((message) => producer.send(message)));
     await burst();
     const refused = countBatches();

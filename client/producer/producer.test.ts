@@ -5,44 +5,25 @@ import {
   type FailureName,
   parseProperties,
   queueIndexOf,
-  type StoredMessage,
 } from '../../protocol/mod.ts';
-import { type Runtime, sleep } from '../../runtime/mod.ts';
-import { simulated } from '../../simulation/mod.ts';
-import { FakeCluster } from '../../test/fakes/cluster.ts';
-import { Producer, type ProducerOptions } from './producer.ts';
+import { sleep } from '../../runtime/mod.ts';
+import { SENDS } from '../../simulation/clients/tap.ts';
+import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
+import { type TopicT, withTopic } from '../../test/fakes/client/topic-t.ts';
+import { Producer } from './producer.ts';
 
-interface World {
-  readonly runtime: Runtime;
-  readonly cluster: FakeCluster;
-  readonly producer: Producer;
-}
-
-/** A cluster with the topic `T`, and a producer. */
-function world(
-  brokers: number,
-  body: (world: World) => Promise<void>,
-  options: Partial<ProducerOptions> = {},
-): Promise<void> {
-  return simulated(brokers, async (runtime) => {
-    await using cluster = await FakeCluster.start(runtime, brokers);
-    cluster.topics.set('T', 2);
-    await using producer = Producer.start(runtime, {
-      nameServers: cluster.nameServers,
-      ...options,
-    });
-    await body({ runtime, cluster, producer });
-  });
+/** The topic has two queues on each broker. */
+function world(brokers: number, body: (it: TopicT) => Promise<void>): Promise<void> {
+  return withTopic({ brokers, queues: 2 }, body);
 }
 
 const byNumber = (left: number, right: number): number => left - right;
 
-const propertiesOf = (message: StoredMessage | undefined) =>
-  parseProperties(message?.properties ?? Buffer.alloc(0));
-
 describe('Producer', () => {
   test('sends a lite topic to the broker group that a proxy chooses, and never to another', () =>
-    world(2, async ({ cluster, producer, runtime }) => {
+    world(2, async ({ tap, brokers, producer, admin, pass, stored }) => {
+      const attributes = { 'message.type': 'LITE' };
+      await admin.putTopic({ topic: 'T', readQueues: 2, writeQueues: 2, attributes });
       const names = Array.from('abcdefgh');
       const brokerOf = (name: string) => (queueIndexOf(name, 4) < 2 ? 'broker-a' : 'broker-b');
       const send = (liteTopic: string) =>
@@ -51,19 +32,19 @@ describe('Producer', () => {
           () => 'refused',
         );
       for (const name of [...names, ...names]) expect(await send(name)).toBe(brokerOf(name));
-      for (const broker of cluster.brokers.slice(1)) broker.refusal = 'ServiceNotAvailable';
+      tap.refuse(brokers[1], SENDS, 'ServiceNotAvailable');
       for (const liteTopic of names) {
         expect(await send(liteTopic)).toBe(brokerOf(liteTopic).replace('broker-b', 'refused'));
       }
       const liteTopic = names.find((name) => brokerOf(name) === 'broker-b');
-      const stored = cluster.messages('T').length;
+      const storedCount = stored().length;
       for (const body of 'wxyz') await producer.sendOneway({ topic: 'T', body, liteTopic });
-      await sleep(runtime.clock, 100);
-      expect(cluster.messages('T')).toHaveLength(stored);
+      await pass(100);
+      expect(stored()).toHaveLength(storedCount);
     }));
 
   test('sends a message as it was given, with an id of its own', () =>
-    world(1, async ({ cluster, producer }) => {
+    world(1, async ({ brokers, producer, stored, sendsTo }) => {
       const result = await producer.send({
         topic: 'T',
         body: 'hello',
@@ -72,9 +53,9 @@ describe('Producer', () => {
         properties: { colour: 'red' },
         flag: 9,
       });
-      const [message] = cluster.messages('T');
-      expect(message).toMatchObject({ body: Buffer.from('hello'), flag: 9, sysFlag: 0 });
-      expect(Object.fromEntries(propertiesOf(message))).toEqual({
+      expect(stored()).toMatchObject([{ body: Buffer.from('hello'), flag: 9, sysFlag: 0 }]);
+      const [request] = sendsTo(brokers[0]);
+      expect(Object.fromEntries(parseProperties(request?.fields['i'] ?? ''))).toEqual({
         colour: 'red',
         KEYS: 'k1 k2',
         TAGS: 'A',
@@ -86,11 +67,9 @@ describe('Producer', () => {
     }));
 
   test('sends to all queues in turn', () =>
-    world(2, async ({ cluster, producer }) => {
+    world(2, async ({ producer, admin }) => {
       for (let count = 0; count < 8; count++) await producer.send({ topic: 'T', body: 'x' });
-      const sizes = cluster.brokers.flatMap(({ queues }) =>
-        [...queues.values()].map((q) => q.length),
-      );
+      const sizes = (await admin.topicStatus('T')).map(({ offsetMax }) => offsetMax);
       expect(sizes).toEqual([2, 2, 2, 2]);
     }));
 
@@ -102,41 +81,42 @@ describe('Producer', () => {
     ['IllegalMessage', false],
     ['InvalidParameter', false],
   ])('after %s tries another broker: %s', (refusal, isTriedAgain) =>
-    world(2, async ({ cluster, producer }) => {
-      const [bad, good] = cluster.brokers;
-      if (bad !== undefined) bad.refusal = refusal;
+    world(2, async ({ tap, brokers, producer, sendsTo }) => {
+      const [bad, good] = brokers;
+      tap.refuse(bad, SENDS, refusal);
       const sends = Array.from({ length: 4 }, () => producer.send({ topic: 'T', body: 'x' }));
       const outcomes = await Promise.allSettled(sends);
       const failed = outcomes.filter(({ status }) => status === 'rejected');
       expect(failed).toHaveLength(isTriedAgain ? 0 : 2);
-      expect(good?.sends).toHaveLength(isTriedAgain ? 4 : 2);
+      expect(sendsTo(good)).toHaveLength(isTriedAgain ? 4 : 2);
     }),
   );
 
   test('goes to another broker when one cannot be reached', () =>
-    world(2, async ({ cluster, producer }) => {
-      const [gone, there] = cluster.brokers;
-      if (gone !== undefined) await cluster.stopBroker(gone);
+    world(2, async ({ cluster, brokers, producer, sendsTo }) => {
+      const [gone, there] = brokers;
+      await producer.queues('T');
+      await cluster.killUnnoticed(gone);
       for (let count = 0; count < 4; count++) await producer.send({ topic: 'T', body: 'x' });
-      expect(there?.sends).toHaveLength(4);
+      expect(sendsTo(there)).toHaveLength(4);
     }));
 
   test('tries another broker at once, though name servers are silent too', () =>
-    world(2, async ({ cluster, producer, runtime: { clock } }) => {
-      const [gone, there] = cluster.brokers;
+    world(2, async ({ brokers, cluster, producer, sendsTo, runtime: { clock } }) => {
+      const [gone, there] = brokers;
       await producer.queues('T');
-      if (gone !== undefined) await cluster.stopBroker(gone);
-      await cluster.stopNameServer();
+      await cluster.killUnnoticed(gone);
+      cluster.server('names0').kill();
       const fromMs = clock.monotonicMs();
       for (let count = 0; count < 4; count++) await producer.send({ topic: 'T', body: 'x' });
       expect(clock.monotonicMs() - fromMs).toBeLessThan(50);
-      expect(there?.sends).toHaveLength(4);
+      expect(sendsTo(there)).toHaveLength(4);
     }));
 
   test('waits for a broker that says nothing no longer than half of its time', () =>
-    world(2, async ({ cluster, producer, runtime: { clock } }) => {
-      const [silent, there] = cluster.brokers;
-      if (silent !== undefined) silent.isSilent = true;
+    world(2, async ({ brokers, producer, sendsTo, runtime: { clock } }) => {
+      const [silent, there] = brokers;
+      silent.host.pause(60_000);
       const took: number[] = [];
       const send = async (): Promise<void> => {
         const fromMs = clock.monotonicMs();
@@ -152,101 +132,105 @@ describe('Producer', () => {
       await first;
       expect(Math.max(...took)).toBeLessThan(1_600);
       for (let count = 0; count < 10; count++) await send();
-      expect(silent?.sends).toHaveLength(2);
-      expect(there?.sends).toHaveLength(24);
+      expect(sendsTo(silent)).toHaveLength(2);
+      expect(sendsTo(there)).toHaveLength(24);
     }));
 
   test('sends to a broker again soon after it is back, without a message to find out', () =>
-    world(2, async ({ cluster, producer, runtime: { clock } }) => {
-      const [gone, there] = cluster.brokers;
-      if (gone !== undefined) await cluster.stopBroker(gone);
+    world(2, async ({ brokers, cluster, producer, sendsTo, runtime: { clock } }) => {
+      const [gone, there] = brokers;
+      await producer.queues('T');
+      await cluster.killUnnoticed(gone);
       for (let count = 0; count < 4; count++) await producer.send({ topic: 'T', body: 'x' });
       await sleep(clock, 20_000);
       await producer.send({ topic: 'T', body: 'x' });
-      if (gone !== undefined) await cluster.startBroker(gone);
+      await cluster.heal();
       await sleep(clock, 1_500);
       for (let count = 0; count < 8; count++) await producer.send({ topic: 'T', body: 'x' });
-      expect([gone?.sends.length, there?.sends.length]).toEqual([4, 9]);
+      expect([sendsTo(gone).length, sendsTo(there).length]).toEqual([4, 9]);
     }));
 
   test('tries a broker that failed lately when there is no other', () =>
-    world(1, async ({ cluster, producer }) => {
-      const [broker] = cluster.brokers;
-      if (broker !== undefined) await cluster.stopBroker(broker);
+    world(1, async ({ cluster, brokers, producer, sendsTo }) => {
+      const [broker] = brokers;
+      await cluster.killUnnoticed(broker);
       const lost = producer.send({ topic: 'T', body: 'x' });
       await expect(lost).rejects.toMatchObject({ code: 'Refused' });
-      if (broker !== undefined) await cluster.startBroker(broker);
+      await cluster.heal();
       await producer.send({ topic: 'T', body: 'x' });
-      expect(broker?.sends).toHaveLength(1);
+      expect(sendsTo(broker)).toHaveLength(1);
     }));
 
   test('gives up after its tries, with what the last one failed with', () =>
-    world(2, async ({ cluster, producer }) => {
-      for (const broker of cluster.brokers) broker.refusal = 'SystemBusy';
+    world(2, async ({ tap, brokers, producer, sendsTo }) => {
+      for (const broker of brokers) tap.refuse(broker, SENDS, 'SystemBusy');
       await expect(producer.send({ topic: 'T', body: 'x' })).rejects.toMatchObject({ code: 2 });
-      expect(cluster.brokers.map(({ sends }) => sends.length).toSorted(byNumber)).toEqual([1, 2]);
+      expect(brokers.map((broker) => sendsTo(broker).length).toSorted(byNumber)).toEqual([1, 2]);
     }));
 
   test('looks again for a queue when no broker takes messages', () =>
-    world(1, async ({ cluster, producer }) => {
-      cluster.topics.set('T', 0);
+    world(1, async ({ producer, setQueues, stored }) => {
+      await setQueues(0);
       expect(await producer.queues('T')).toEqual([]);
-      cluster.topics.set('T', 2);
+      await setQueues(2);
       await producer.send({ topic: 'T', body: 'x' });
-      expect(cluster.messages('T')).toHaveLength(1);
+      expect(stored()).toHaveLength(1);
     }));
 
   test('when there is no broker left to try, says what the one before failed with', () =>
-    world(1, async ({ cluster, producer }) => {
+    world(1, async ({ tap, brokers, producer, setQueues, sendsTo }) => {
       await producer.queues('T');
-      cluster.topics.set('T', 0);
-      const [broker] = cluster.brokers;
-      if (broker !== undefined) broker.refusal = 'SystemBusy';
+      await setQueues(0);
+      const [broker] = brokers;
+      tap.refuse(broker, SENDS, 'SystemBusy');
       await expect(producer.send({ topic: 'T', body: 'x' })).rejects.toMatchObject({
         message: 'Cannot send to "T": no queue takes messages now',
         cause: { code: 2 },
       });
-      expect(broker?.sends).toHaveLength(1);
+      expect(sendsTo(broker)).toHaveLength(1);
     }));
 
   test('sends to the given queue, and nowhere else when that fails', () =>
-    world(2, async ({ cluster, producer }) => {
+    world(2, async ({ tap, brokers, producer, sendsTo }) => {
       const [queue] = await producer.queues('T');
       const result = await producer.send({ topic: 'T', body: 'x' }, { queue });
       expect(result.queue).toEqual(queue);
-      for (const broker of cluster.brokers) broker.refusal = 'SystemBusy';
+      for (const broker of brokers) tap.refuse(broker, SENDS, 'SystemBusy');
       const refused = producer.send({ topic: 'T', body: 'x' }, { queue });
       await expect(refused).rejects.toMatchObject({ code: 2 });
-      expect(cluster.brokers.map(({ sends }) => sends.length).toSorted(byNumber)).toEqual([0, 2]);
+      expect(brokers.map((broker) => sendsTo(broker).length).toSorted(byNumber)).toEqual([0, 2]);
     }));
 
   test('makes a topic by sending to it, with few queues', () =>
-    world(1, async ({ cluster, producer }) => {
+    world(1, async ({ producer, stored }) => {
       expect(await producer.queues('New')).toHaveLength(4);
       await producer.send({ topic: 'New', body: 'x' });
-      expect(cluster.messages('New')).toHaveLength(1);
-      cluster.topics.delete('TBW102');
+      expect(stored('New')).toHaveLength(1);
+    }));
+
+  test('makes no topic if no broker allows that', () =>
+    withTopic({ settings: ['autoCreateTopicEnable=false'] }, async ({ producer }) => {
       await expect(producer.send({ topic: 'Other', body: 'x' })).rejects.toThrow('no broker has');
     }));
 
   test('compresses large bodies, and says so', () =>
-    world(1, async ({ cluster, producer }) => {
+    world(1, async ({ producer, stored }) => {
       const body = 'compress me '.repeat(400);
       await producer.send({ topic: 'T', body });
-      const [message] = cluster.messages('T');
+      const [message] = stored();
       expect(message?.sysFlag).toBe(0x301);
       expect(message?.body.length).toBeLessThan(1000);
       expect(decompress(message?.body ?? Buffer.alloc(0), 0x301).toString()).toBe(body);
     }));
 
   test('sends a batch in one request, each message with an id of its own', () =>
-    world(1, async ({ cluster, producer }) => {
+    world(1, async ({ brokers, producer, sendsTo }) => {
       const bodies = ['one', 'two', 'three'];
       const result = await producer.sendBatch(
         bodies.map((body) => ({ topic: 'T', body, tags: body })),
       );
-      const [broker] = cluster.brokers;
-      const [send] = broker?.sends ?? [];
+      const [broker] = brokers;
+      const [send] = sendsTo(broker);
       expect(send).toMatchObject({ code: 320, fields: { m: 'true' } });
       const items = decodeBatch(send?.body ?? Buffer.alloc(0));
       expect(items.map(({ body }) => body.toString())).toEqual(bodies);
@@ -279,49 +263,46 @@ describe('Producer', () => {
     ['a property with a separator', { properties: { a: 'b\u0002c' } }],
     ['a topic that is none', { topic: 'a b' }],
   ])('refuses a message with %s before it leaves', (_name, wrong) =>
-    world(1, async ({ cluster, producer }) => {
+    world(1, async ({ brokers, producer, sendsTo }) => {
       await expect(producer.send({ topic: 'T', body: 'x', ...wrong })).rejects.toMatchObject({
         name: expect.stringMatching(/^(IllegalMessage|InvalidParameter)$/),
       });
-      expect(cluster.brokers[0]?.sends).toEqual([]);
+      expect(sendsTo(brokers[0])).toEqual([]);
     }),
   );
 
   test('sends oneway without waiting, and nobody answers', () =>
-    world(1, async ({ cluster, producer, runtime }) => {
+    world(1, async ({ brokers, producer, pass, sendsTo }) => {
       await producer.sendOneway({ topic: 'T', body: 'x' });
-      await sleep(runtime.clock, 50);
-      expect(cluster.brokers[0]?.sends).toMatchObject([{ flag: 2, code: 310 }]);
+      await pass(50);
+      expect(sendsTo(brokers[0])).toMatchObject([{ flag: 2, code: 310 }]);
     }));
 
   test('an aborted send is not tried again', () =>
-    world(1, async ({ cluster, producer }) => {
+    world(1, async ({ brokers, producer, sendsTo }) => {
       const signal = AbortSignal.abort(new Error('enough'));
       await expect(producer.send({ topic: 'T', body: 'x' }, { signal })).rejects.toThrow('enough');
-      expect(cluster.brokers[0]?.sends).toEqual([]);
+      expect(sendsTo(brokers[0])).toEqual([]);
     }));
 
   test('looks routes up anew, and goes on with the old ones while it cannot', () =>
-    world(
-      1,
-      async ({ cluster, producer, runtime }) => {
+    withTopic(
+      { queues: 2, producer: { routePollMs: 1000 } },
+      async ({ cluster, tap, producer, pass, setQueues, stored }) => {
         await producer.send({ topic: 'T', body: 'x' });
-        cluster.topics.set('T', 5);
-        await sleep(runtime.clock, 1500);
+        await setQueues(5);
+        await pass(1500);
         expect(await producer.queues('T')).toHaveLength(5);
-        cluster.topics.delete('T');
-        await sleep(runtime.clock, 1500);
+        tap.refuse(cluster.server('names0'), ['GET_ROUTEINFO_BY_TOPIC'], 'TopicNotFound');
+        await pass(1500);
         await producer.send({ topic: 'T', body: 'x' });
-        expect(cluster.messages('T')).toHaveLength(2);
+        expect(stored()).toHaveLength(2);
       },
-      { routePollMs: 1000 },
     ));
 
   test('uses another name server when one is down, and fails when all are', () =>
-    simulated(9, async (runtime) => {
-      await using cluster = await FakeCluster.start(runtime);
-      cluster.topics.set('T', 1);
-      const nameServers = `127.0.0.1:1;${cluster.nameServers};127.0.0.1:2`;
+    world(1, async ({ runtime }) => {
+      const nameServers = `127.0.0.1:1;${NAME_SERVER};127.0.0.1:2`;
       for (let count = 0; count < 5; count++) {
         await using producer = Producer.start(runtime, { nameServers });
         await producer.send({ topic: 'T', body: 'x' });

@@ -1,8 +1,9 @@
 /** Tests that a signal ends starts and sends at once, even if no server answers. */
+
 import { getEventListeners } from 'node:events';
 import { expect, test } from 'vitest';
 import { Simulation } from '../../simulation/mod.ts';
-import { withMessages } from '../../test/fakes/client/consumer-world.ts';
+import { withMessages } from '../../test/fakes/client/topic-t.ts';
 import {
   Consumer,
   LiteConsumer,

@@ -1,8 +1,8 @@
 /** Tests what happens when a half message is not stored as it should be. */
+
 import { expect, test } from 'vitest';
-import { simulated } from '../../simulation/mod.ts';
+import { HASTY_FLUSH, withTopic } from '../../test/fakes/client/topic-t.ts';
 import { withClientWorld } from '../../test/fakes/client-world.ts';
-import { FakeCluster } from '../../test/fakes/cluster.ts';
 import { Reader } from '../consumer/reader.ts';
 import { TransactionProducer } from './transaction-producer.ts';
 
@@ -10,15 +10,15 @@ const options = { group: 'shop', topics: ['orders'], checker: () => 'commit' as 
 const message = { topic: 'orders', body: 'x' };
 
 test('a half message that one broker group may have goes to no other', () =>
-  simulated(1, async (runtime) => {
-    await using cluster = await FakeCluster.start(runtime, 2);
-    cluster.topics.set('orders', 1);
-    const { nameServers, brokers } = cluster;
+  withTopic({ brokers: 2 }, async ({ brokers, nameServers, runtime, sendsTo, setQueues }) => {
+    await setQueues(1, 'orders');
     await using producer = await TransactionProducer.start(runtime, { nameServers, ...options });
-    for (const broker of brokers) broker.isSilent = true;
+    for (const broker of brokers) broker.host.pause(60_000);
     const sending = producer.send(message, () => expect.unreachable());
     await expect(sending).rejects.toMatchObject({ name: 'UnconfirmedSend' });
-    expect(brokers.map(({ sends }) => sends.length).toSorted((a, b) => a - b)).toEqual([0, 3]);
+    expect(brokers.map((broker) => sendsTo(broker).length).toSorted((a, b) => a - b)).toEqual([
+      0, 3,
+    ]);
   }));
 
 test('a half message that is sent again is delivered once', () =>
@@ -50,14 +50,11 @@ test('no local work is done for a half message that no quorum has', () =>
   ));
 
 test('no local work is done for a half message that is stored, but not on disk', () =>
-  withClientWorld(
-    ['flushDiskType=SYNC_FLUSH', 'syncFlushTimeout=200'],
-    async ({ asAdmin, cluster, runtime }) => {
-      await using producer = await TransactionProducer.start(runtime, { ...asAdmin, ...options });
-      for (const { diskFaults } of cluster.brokerHosts) {
-        diskFaults.syncUsMin = diskFaults.syncUsMax = 600_000;
-      }
-      const sending = producer.send(message, () => expect.unreachable());
-      await expect(sending).rejects.toThrow('FLUSH_DISK_TIMEOUT');
-    },
-  ));
+  withClientWorld(HASTY_FLUSH, async ({ asAdmin, cluster, runtime }) => {
+    await using producer = await TransactionProducer.start(runtime, { ...asAdmin, ...options });
+    for (const { diskFaults } of cluster.brokerHosts) {
+      diskFaults.syncUsMin = diskFaults.syncUsMax = 600_000;
+    }
+    const sending = producer.send(message, () => expect.unreachable());
+    await expect(sending).rejects.toThrow('FLUSH_DISK_TIMEOUT');
+  }));

@@ -1,4 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
+import { BROKER_A, BROKER_B, NAME_SERVER, singleBrokers } from '../../simulation/clusters/specs.ts';
 import { simulated } from '../../simulation/mod.ts';
 import {
   BROKER_AT,
@@ -7,8 +9,6 @@ import {
   sendHeader,
   withBroker,
 } from '../../test/fakes/broker-world.ts';
-import { FakeCluster } from '../../test/fakes/cluster.ts';
-import { withCluster } from '../../test/fakes/real-cluster.ts';
 import type { ClusterAccess } from './cluster-access.ts';
 import type { TopicSettings } from './facts.ts';
 import { liveAccess } from './live-access.ts';
@@ -198,9 +198,9 @@ describe('the metadata of a broker', () => {
 const FIFO = { 'message.type': 'FIFO' };
 
 test('a copy brings a canary to another broker, and also its end', () =>
-  withCluster(1, 2, async (runtime) => {
+  SimulatedCluster.run(singleBrokers(2), async ({ runtime }) => {
     await using access = liveAccess(runtime);
-    const route = { from: '127.0.0.1:10911', to: '127.0.0.1:11011' };
+    const route = { from: BROKER_A, to: BROKER_B };
     const copy = async (attributes: Record<string, string | undefined>) => {
       expect(await access.putGroup(route.from, { ...billing, attributes })).toBe('done');
       expect(await access.copyMetadata(route)).toMatchObject({ groups: 1 });
@@ -213,15 +213,16 @@ test('a copy brings a canary to another broker, and also its end', () =>
   }));
 
 test('a name server reports the brokers it knows and its settings', () =>
-  simulated(3, async (runtime) => {
-    await using cluster = await FakeCluster.start(runtime, 2);
+  SimulatedCluster.run(singleBrokers(2), async ({ runtime }) => {
     await using access = liveAccess(runtime);
-    expect(await access.routedBrokers(cluster.nameServers)).toMatchObject([
-      { brokerName: 'broker-a', clusterName: 'c' },
-      { brokerName: 'broker-b', clusterName: 'c' },
+    expect(await access.routedBrokers(NAME_SERVER)).toMatchObject([
+      { brokerName: 'broker-a', clusterName: 'DefaultCluster' },
+      { brokerName: 'broker-b', clusterName: 'DefaultCluster' },
     ]);
-    expect(await access.nameServerConfig(cluster.nameServers)).toEqual({ listenPort: '9876' });
-    expect(await access.updateNameServerConfig(cluster.nameServers, { a: 'b' })).toBe('done');
+    expect(await access.nameServerConfig(NAME_SERVER)).toMatchObject({ listenPort: '9876' });
+    expect(await access.updateNameServerConfig(NAME_SERVER, { orderMessageEnable: 'true' })).toBe(
+      'done',
+    );
   }));
 
 describe('an answer that does not arrive', () => {

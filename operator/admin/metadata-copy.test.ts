@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { DirectAdmin, newGroupConfig } from '../../client/mod.ts';
+import { BROKER_A, BROKER_B } from '../../simulation/clusters/specs.ts';
 import { withAdminWorld } from '../../test/fakes/admin-world.ts';
 import { byForm } from '../../test/form.ts';
 import { copyGroups } from './metadata-copy.ts';
@@ -11,7 +12,7 @@ const COUNT = byForm({ quick: 10, gate: 7500 });
 test('groups are copied although they exceed one request, and one has a name too long for a new group', () =>
   withAdminWorld(2, async ({ runtime }) => {
     await using admin = DirectAdmin.start(runtime, LIMITS);
-    const [from, to] = ['127.0.0.1:10911', '127.0.0.1:11011'];
+    const [from, to] = [BROKER_A, BROKER_B];
     const old = [newGroupConfig('g'.repeat(255))];
     await expect(admin.putGroups(from, old)).rejects.toThrow('at most 248 are allowed');
     await admin.putGroups(from, old, { isCopy: true });

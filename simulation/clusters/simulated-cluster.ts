@@ -46,9 +46,13 @@ export class SimulatedCluster implements RunningCluster<SimulatedServer> {
     body: (cluster: SimulatedCluster) => Promise<T>,
     options?: SimulatedOptions,
   ): Promise<T> {
-    const cluster = new SimulatedCluster(spec, options);
-    const running = cluster.heal().then(() => body(cluster));
-    return cluster.simulation.settle(running, RUN_MS);
+    return new SimulatedCluster(spec, options).run(body);
+  }
+
+  /** Starts all servers, and runs `body` once they are ready. */
+  run<T>(body: (cluster: this) => Promise<T>, limitMs = RUN_MS): Promise<T> {
+    const running = this.heal().then(() => body(this));
+    return this.simulation.settle(running, limitMs);
   }
 
   /** The runtime of one more host for clients. */
@@ -76,6 +80,13 @@ export class SimulatedCluster implements RunningCluster<SimulatedServer> {
   readonly cut = (from: string, to: string, isOneWay = false): void => {
     this.simulation.network.partition(from, to, isOneWay);
   };
+
+  /** The broker stays in the routes for a while, because no name server hears of its end. */
+  async killUnnoticed(broker: SimulatedServer): Promise<void> {
+    for (const { name } of serversOf(this, 'nameserver')) this.cut(broker.name, name);
+    broker.kill();
+    await this.sleep(LOOK_MS);
+  }
 
   /** Starts its brokers, and nothing else: no topic is copied. */
   addGroup(group: GroupSpec): void {

@@ -36,6 +36,8 @@ export class SimulatedServer implements Server {
   readonly host: Host;
   /** For its next start. */
   settings: Settings;
+  /** Gives its next processes another runtime, for example to watch their disk or their log. */
+  adapt = (runtime: Runtime): Runtime => runtime;
   readonly #parts: ServerParts;
   #started: Partial<Programs> & { readonly life?: number } = {};
 
@@ -59,13 +61,34 @@ export class SimulatedServer implements Server {
     return this.isRunning && this.#started.life === this.host.lives ? this.#started : {};
   }
 
+  /** Throws unless a broker runs here. */
+  get broker(): Broker {
+    const { broker } = this.running;
+    if (broker === undefined) {
+      throw new Error(`Cannot look at "${this.name}": no broker runs there`);
+    }
+    return broker;
+  }
+
+  /** Its `address` as routes have it, with the IP address of its host. */
+  get routedAddress(): string {
+    return `${this.host.address}:${PORTS[this.role]}`;
+  }
+
   start(): void {
     if (this.isRunning) return;
     const program = this.#program();
     this.host.start((runtime) => {
       this.#parts.prepare(runtime);
-      return program(runtime);
+      return program(this.adapt(runtime));
     });
+  }
+
+  /** Kills it, and starts it with further settings, which stay. */
+  restart(more: Settings = []): void {
+    this.kill();
+    this.settings = [...this.settings, ...more];
+    this.start();
   }
 
   async stop(): Promise<void> {

@@ -2,9 +2,8 @@
 import * as admin from '../../admin/mod.ts';
 import { Producer } from '../../client/mod.ts';
 import { PROPERTY } from '../../protocol/mod.ts';
-import { type ConnectionEvents, inParts, type Runtime, sleep } from '../../runtime/mod.ts';
+import { type ConnectionEvents, inParts, sleep } from '../../runtime/mod.ts';
 import type { AdminWorld } from '../fakes/admin-world.ts';
-import { NAME_SERVER } from '../fakes/real-cluster.ts';
 
 const AT_ONCE = 500;
 
@@ -28,9 +27,9 @@ export async function makeDeadLetters(
   count: number,
   groupOf: (index: number) => string | undefined = () => undefined,
 ): Promise<void> {
-  const { runtime } = world;
-  await using connection = admin.connect(runtime, { nameServers: [NAME_SERVER] });
-  await using producer = Producer.start(runtime, { nameServers: NAME_SERVER });
+  const { nameServer, runtime } = world;
+  await using connection = admin.connect(runtime, { nameServers: [nameServer] });
+  await using producer = Producer.start(runtime, { nameServers: nameServer });
   await world.createTopic('orders');
   await admin.createGroup(connection, 'billing');
   const queue = { topic: 'orders', brokerName: 'broker-a', queueId: 0 };
@@ -43,7 +42,7 @@ export async function makeDeadLetters(
     await Promise.all(sends);
   }
   const range = { from: 0, to: count };
-  const stored = await connection.inspector.readMessages('127.0.0.1:10911', queue, range);
+  const stored = await connection.inspector.readMessages(world.broker, queue, range);
   for (const message of stored) await world.giveUp('billing', message);
 }
 
@@ -56,7 +55,7 @@ export async function resendAll(connection: admin.Connection): Promise<admin.Res
 
 /** Runs a command on a network on which each answer takes `roundTripMs`. */
 export async function watchCommand<T>(
-  runtime: Runtime,
+  { nameServer, runtime }: AdminWorld,
   roundTripMs: number,
   command: (connection: admin.Connection) => Promise<T>,
 ): Promise<CommandCosts<T>> {
@@ -83,7 +82,7 @@ export async function watchCommand<T>(
     return connection;
   };
   const far = { ...runtime, network: { listen: network.listen.bind(network), dial } };
-  await using connection = admin.connect(far, { nameServers: [NAME_SERVER] });
+  await using connection = admin.connect(far, { nameServers: [nameServer] });
   const startMs = clock.monotonicMs();
   const result = await command(connection);
   return { result, answerBytes, durationMs: clock.monotonicMs() - startMs };

@@ -1,4 +1,4 @@
-/** A small real cluster with messages in every state that an operator may meet. */
+/** Shortcuts that give single brokers messages in every state that an operator may meet. */
 
 import type { OutputForm } from '../../cli/output.ts';
 import { Admin, DirectAdmin, Producer, type ReceivedMessage } from '../../client/mod.ts';
@@ -13,25 +13,35 @@ import {
 } from '../../protocol/mod.ts';
 import { dispatcher, RemotingClient, RemotingServer } from '../../remoting/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
+import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
+import { BROKER_A, NAME_SERVER, singleBrokers } from '../../simulation/clusters/specs.ts';
 import { LiteClient, PopClient, type PopFields } from '../../simulation/mod.ts';
 import { sendHeader } from './broker-world.ts';
 import { FakeInvocation } from './invocation.ts';
-import { NAME_SERVER, withCluster } from './real-cluster.ts';
 
-const FIRST_BROKER = '127.0.0.1:10911';
+const DAY_MS = 86_400_000;
 const LIMITS = { connectTimeoutMs: 1000, callTimeoutMs: 5000, connectionsMax: 4 };
 
 export class AdminWorld {
   readonly runtime: Runtime;
+  readonly nameServer: string;
+  /** The address of `broker-a`. */
+  readonly broker: string;
   readonly #remoting: RemotingClient;
 
-  constructor(runtime: Runtime, remoting: RemotingClient) {
+  constructor(runtime: Runtime, nameServer = NAME_SERVER, broker = BROKER_A) {
     this.runtime = runtime;
-    this.#remoting = remoting;
+    this.nameServer = nameServer;
+    this.broker = broker;
+    this.#remoting = new RemotingClient(runtime, { callTimeoutMs: 60_000 });
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#remoting.close();
   }
 
   terminal(form: OutputForm = 'table', runtime = this.runtime): FakeInvocation {
-    return new FakeInvocation(runtime, NAME_SERVER, form);
+    return new FakeInvocation(runtime, this.nameServer, form);
   }
 
   /** What a command prints as JSON. */
@@ -43,13 +53,13 @@ export class AdminWorld {
 
   /** Creates a topic with one queue on each broker. */
   async createTopic(topic: string): Promise<void> {
-    await using admin = Admin.start(this.runtime, { nameServers: NAME_SERVER });
+    await using admin = Admin.start(this.runtime, { nameServers: this.nameServer });
     await admin.putTopic({ topic, readQueues: 1, writeQueues: 1 });
   }
 
   /** Sends messages with these bodies to the first broker. */
   async send(topic: string, bodies: readonly string[]): Promise<void> {
-    await using producer = Producer.start(this.runtime, { nameServers: NAME_SERVER });
+    await using producer = Producer.start(this.runtime, { nameServers: this.nameServer });
     const queue = { topic, brokerName: 'broker-a', queueId: 0 };
     for (const body of bodies) {
       await producer.send(
@@ -63,35 +73,35 @@ export class AdminWorld {
   async stored(topic: string): Promise<ReceivedMessage[]> {
     await using inspector = DirectAdmin.start(this.runtime, LIMITS);
     const queue = { topic, brokerName: 'broker-a', queueId: 0 };
-    return await inspector.readMessages(FIRST_BROKER, queue, { from: 0, to: 1000 });
+    return await inspector.readMessages(this.broker, queue, { from: 0, to: 1000 });
   }
 
   /** Changes an option of the first broker, given as `name=value`. */
   async configure(setting: string): Promise<void> {
     const request = { header: {}, body: Buffer.from(`${setting}\n`) };
-    await this.#remoting.request(FIRST_BROKER, brokerRequests.UPDATE_BROKER_CONFIG, request);
+    await this.#remoting.request(this.broker, brokerRequests.UPDATE_BROKER_CONFIG, request);
   }
 
   /** Takes a master out of the routes until it registers again. */
   async unregisterMaster(brokerName: string, brokerAddr: string): Promise<void> {
-    await this.#remoting.request(NAME_SERVER, nameServerRequests.UNREGISTER_BROKER, {
+    await this.#remoting.request(this.nameServer, nameServerRequests.UNREGISTER_BROKER, {
       header: { brokerName, brokerAddr, brokerId: 0, clusterName: 'DefaultCluster' },
     });
   }
 
   /** A POP consumer at the first broker. */
   popClient(usual: PopFields): PopClient {
-    return new PopClient((request) => this.#remoting.call(FIRST_BROKER, request), usual);
+    return new PopClient((request) => this.#remoting.call(this.broker, request), usual);
   }
 
   /** A lite consumer of the group `agents` in the topic `sessions`, and its producer. */
-  liteClient(address = FIRST_BROKER): LiteClient {
+  liteClient(address = this.broker): LiteClient {
     return new LiteClient((request) => this.#remoting.call(address, request));
   }
 
   /** Hands a message of the first broker back, as a consumer that wants it never again. */
   async giveUp(group: string, { logOffset, topic }: ReceivedMessage): Promise<void> {
-    await this.#remoting.request(FIRST_BROKER, brokerRequests.CONSUMER_SEND_MSG_BACK, {
+    await this.#remoting.request(this.broker, brokerRequests.CONSUMER_SEND_MSG_BACK, {
       header: { offset: logOffset, group, delayLevel: -1, originTopic: topic },
     });
   }
@@ -99,7 +109,7 @@ export class AdminWorld {
   /** Writes a dead letter as an ordered consumer of Java does, with the room of a stored message. */
   async writeOwnLetter(group: string, origin: string, own: Record<string, string>): Promise<void> {
     const properties = formatProperties(new Map(Object.entries({ ...own, RETRY_TOPIC: origin })));
-    await this.#remoting.request(FIRST_BROKER, brokerRequests.SEND_MESSAGE, {
+    await this.#remoting.request(this.broker, brokerRequests.SEND_MESSAGE, {
       header: sendHeader({ topic: `%RETRY%${group}`, properties, reconsumeTimes: 17 }),
       body: Buffer.from('letter'),
     });
@@ -111,7 +121,7 @@ export class AdminWorld {
       [PROPERTY.TIMER_DELAY_SECONDS, String(seconds)],
       [PROPERTY.UNIQUE_KEY, key],
     ]);
-    const sent = await this.#remoting.request(FIRST_BROKER, brokerRequests.SEND_MESSAGE, {
+    const sent = await this.#remoting.request(this.broker, brokerRequests.SEND_MESSAGE, {
       header: sendHeader({ topic, properties: formatProperties(properties) }),
       body: Buffer.from('later'),
     });
@@ -119,7 +129,7 @@ export class AdminWorld {
   }
 
   async recall(topic: string, recallHandle: string): Promise<void> {
-    await this.#remoting.request(FIRST_BROKER, brokerRequests.RECALL_MESSAGE, {
+    await this.#remoting.request(this.broker, brokerRequests.RECALL_MESSAGE, {
       header: { topic, recallHandle },
     });
   }
@@ -131,7 +141,7 @@ export class AdminWorld {
       [PROPERTY.PRODUCER_GROUP, 'payers'],
       [PROPERTY.UNIQUE_KEY, key],
     ]);
-    const sent = await this.#remoting.request(FIRST_BROKER, brokerRequests.SEND_MESSAGE, {
+    const sent = await this.#remoting.request(this.broker, brokerRequests.SEND_MESSAGE, {
       header: sendHeader({
         topic,
         producerGroup: 'payers',
@@ -146,7 +156,7 @@ export class AdminWorld {
 
   /** Commits the transaction of a message that `begin` has sent as the first one. */
   async commit(messageId: string, logOffset: number, queueOffset: number): Promise<void> {
-    await this.#remoting.request(FIRST_BROKER, brokerRequests.END_TRANSACTION, {
+    await this.#remoting.request(this.broker, brokerRequests.END_TRANSACTION, {
       header: {
         producerGroup: 'payers',
         tranStateTableOffset: queueOffset,
@@ -161,13 +171,11 @@ export class AdminWorld {
 /** Two brokers, unless `brokers` says otherwise. */
 export function withAdminWorld(
   seed: number,
-  body: (world: AdminWorld) => Promise<void>,
+  body: (world: AdminWorld, cluster: SimulatedCluster) => Promise<void>,
   brokers = 2,
 ): Promise<void> {
-  return withCluster(seed, brokers, async (runtime) => {
-    await using remoting = new RemotingClient(runtime, { callTimeoutMs: 5000 });
-    await body(new AdminWorld(runtime, remoting));
-  });
+  const cluster = new SimulatedCluster(singleBrokers(brokers), { seed });
+  return cluster.run(() => body(new AdminWorld(cluster.runtime), cluster), DAY_MS);
 }
 
 /** A POP member that joins its group and never reads. It leaves when it is disposed. */
@@ -209,7 +217,7 @@ export async function joinSlowMember(
     subscriptionDataSet: [{ topic: 'T', subString: '*' }],
   }));
   const heartbeat = Buffer.from(JSON.stringify({ clientID: 'worker', consumerDataSet }));
-  await client.request(FIRST_BROKER, brokerRequests.HEART_BEAT, { header: {}, body: heartbeat });
+  await client.request(BROKER_A, brokerRequests.HEART_BEAT, { header: {}, body: heartbeat });
   return client;
 }
 

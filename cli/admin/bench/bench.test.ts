@@ -1,9 +1,8 @@
 import { expect, test } from 'vitest';
 import type { LoadResult } from '../../../admin/mod.ts';
 import { Admin } from '../../../client/mod.ts';
+import { BROKER_A, NAME_SERVER } from '../../../simulation/clusters/specs.ts';
 import { type AdminWorld, withAdminWorld } from '../../../test/fakes/admin-world.ts';
-import { BROKER_AT } from '../../../test/fakes/broker-world.ts';
-import { NAME_SERVER } from '../../../test/fakes/real-cluster.ts';
 import { bench } from './bench.ts';
 
 const agree = () => Promise.resolve();
@@ -35,7 +34,7 @@ test('Ctrl-C ends it with the figures so far', () =>
 test('refused sends end it early, with the reason', () =>
   withAdminWorld(1, async (world) => {
     await using admin = Admin.start(world.runtime, { nameServers: NAME_SERVER });
-    await admin.updateBrokerConfig(BROKER_AT, { maxMessageSize: '2048' });
+    await admin.updateBrokerConfig(BROKER_A, { maxMessageSize: '2048' });
     const options = { broker: 'broker-a', size: 3000, inFlight: 4 };
     await expect(bench(world.terminal(), options, agree)).rejects.toThrow(
       /^Sends that failed: \d\. The first: .*2048/,

@@ -1,18 +1,23 @@
 /** The commands for canaries, on a cluster of two real brokers. */
+
 import { expect, test, vi } from 'vitest';
 import * as admin from '../../../admin/mod.ts';
 import { Consumer, DirectAdmin, Producer } from '../../../client/mod.ts';
 import { brokerRequests } from '../../../protocol/mod.ts';
 import { type Runtime, sleep } from '../../../runtime/mod.ts';
+import { SimulatedCluster } from '../../../simulation/clusters/simulated-cluster.ts';
+import {
+  BROKER_B,
+  NAME_SERVER as nameServers,
+  singleBrokers,
+} from '../../../simulation/clusters/specs.ts';
 import { FakeInvocation } from '../../../test/fakes/invocation.ts';
-import { NAME_SERVER as nameServers, withCluster } from '../../../test/fakes/real-cluster.ts';
 import type { OutputForm } from '../../output.ts';
 import { createTopic } from '../topics/changes.ts';
 import { endCanary, showCanary, startCanary } from './canary.ts';
 import { createGroup, updateGroup } from './changes.ts';
 
 const RULE = { messages: "version = 'v2'", consumers: 'new' };
-const BROKER_B = '127.0.0.1:11011';
 
 function toolsOf(runtime: Runtime, connection: admin.Connection) {
   const terminal = (form: OutputForm = 'table') => new FakeInvocation(runtime, nameServers, form);
@@ -52,7 +57,7 @@ function toolsOf(runtime: Runtime, connection: admin.Connection) {
 }
 
 function world(body: (tools: ReturnType<typeof toolsOf>) => Promise<void>): Promise<void> {
-  return withCluster(1, 2, async (runtime) => {
+  return SimulatedCluster.run(singleBrokers(2), async ({ runtime }) => {
     await using connection = admin.connect(runtime, { nameServers: [nameServers] });
     const tools = toolsOf(runtime, connection);
     await createTopic(tools.terminal(), 'T', { queues: 2 });

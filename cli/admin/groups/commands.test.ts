@@ -1,9 +1,11 @@
 /** The commands for consumer groups, on a cluster of two real brokers. */
+
 import { describe, expect, test } from 'vitest';
 import { Consumer, Producer } from '../../../client/mod.ts';
 import { type Runtime, sleep } from '../../../runtime/mod.ts';
+import { SimulatedCluster } from '../../../simulation/clusters/simulated-cluster.ts';
+import { NAME_SERVER as nameServers, singleBrokers } from '../../../simulation/clusters/specs.ts';
 import { FakeInvocation } from '../../../test/fakes/invocation.ts';
-import { NAME_SERVER as nameServers, withCluster } from '../../../test/fakes/real-cluster.ts';
 import type { OutputForm } from '../../output.ts';
 import { consume } from '../messages/consume.ts';
 import { createTopic } from '../topics/changes.ts';
@@ -65,8 +67,8 @@ class World {
   }
 }
 
-function world(seed: number, body: (world: World) => Promise<void>): Promise<void> {
-  return withCluster(seed, 2, async (runtime) => {
+function world(body: (world: World) => Promise<void>): Promise<void> {
+  return SimulatedCluster.run(singleBrokers(2), async ({ runtime }) => {
     const it = new World(runtime);
     await createTopic(it.terminal(), 'T', { queues: 2 });
     await body(it);
@@ -75,7 +77,7 @@ function world(seed: number, body: (world: World) => Promise<void>): Promise<voi
 
 describe('a group', () => {
   test('is made, changed and deleted on every broker', () =>
-    world(1, async (it) => {
+    world(async (it) => {
       const created = await it.json((to) => createGroup(to, 'g', { retries: 3 }));
       const settings = { consume: true, broadcast: true, order: false, retries: 3, retryQueues: 1 };
       expect(created).toMatchObject([
@@ -97,7 +99,7 @@ describe('a group', () => {
     }));
 
   test('keeps its offsets when it is deleted, unless all is cleaned', () =>
-    world(2, async (it) => {
+    world(async (it) => {
       await it.send(8);
       expect(await it.consumeAll()).toBe(8);
       await deleteGroup(it.terminal(), 'g', {});
@@ -107,7 +109,7 @@ describe('a group', () => {
     }));
 
   test('is described with its members, subscriptions and lag, online and offline', () =>
-    world(3, async (it) => {
+    world(async (it) => {
       await it.send(8);
       await it.consumeAll();
       await it.send(4);
@@ -140,7 +142,7 @@ describe('a group', () => {
 
 describe('a reset', () => {
   test('moves a group without members: to an end, a time, an offset, in one queue', () =>
-    world(4, async (it) => {
+    world(async (it) => {
       const { runtime } = it;
       await it.send(8);
       await sleep(runtime.clock, 1000);
@@ -160,7 +162,7 @@ describe('a reset', () => {
     }));
 
   test('changes nothing when it is only looked at, refused or wrong', () =>
-    world(5, async (it) => {
+    world(async (it) => {
       await it.send(8);
       await it.consumeAll();
       const preview = it.terminal('json');
@@ -177,7 +179,7 @@ describe('a reset', () => {
     }));
 
   test('asks on a terminal that nothing else writes to', () =>
-    world(9, async (it) => {
+    world(async (it) => {
       await it.send(4);
       await it.consumeAll();
       const terminal = it.terminal();
@@ -190,7 +192,7 @@ describe('a reset', () => {
     }));
 
   test('makes members consume again', () =>
-    world(6, async (it) => {
+    world(async (it) => {
       const { clock } = it.runtime;
       await it.send(8);
       const got: string[] = [];
@@ -214,7 +216,7 @@ describe('a reset', () => {
 
 describe('consume --from in a group', () => {
   test('is where a new group begins', () =>
-    world(7, async (it) => {
+    world(async (it) => {
       await it.send(8);
       const later = it.terminal('json');
       const consuming = consume(later, { topic: 'T', group: 'g', from: 'last', timeoutMs: 5000 });
@@ -225,7 +227,7 @@ describe('consume --from in a group', () => {
     }));
 
   test('is refused for one that is elsewhere: it names the command that moves it', () =>
-    world(8, async (it) => {
+    world(async (it) => {
       await it.send(8);
       await it.consumeAll();
       const again = consume(it.terminal(), { topic: 'T', group: 'g', from: 'first' });

@@ -1,9 +1,10 @@
 /** What operators see of the members of a group, and of the traffic that they cause. */
+
 import { expect, test } from 'vitest';
 import { Consumer, type ConsumerOptions } from '../../../client/mod.ts';
 import { sleep } from '../../../runtime/mod.ts';
+import { NAME_SERVER } from '../../../simulation/clusters/specs.ts';
 import { type AdminWorld, withAdminWorld } from '../../../test/fakes/admin-world.ts';
-import { NAME_SERVER } from '../../../test/fakes/real-cluster.ts';
 import { showBrokers, showReplication } from '../brokers/status.ts';
 import { showRates } from '../topics/rates.ts';
 import { createGroup } from './changes.ts';

@@ -1,29 +1,29 @@
 /** What tools show of lite topics and their groups, on two real brokers. */
+
 import { expect, test } from 'vitest';
 import * as admin from '../../../admin/mod.ts';
-import { startBroker } from '../../../broker/mod.ts';
 import { sleep } from '../../../runtime/mod.ts';
+import { type SimulatedCluster } from '../../../simulation/clusters/simulated-cluster.ts';
+import { BROKER_A, BROKER_B, NAME_SERVER } from '../../../simulation/clusters/specs.ts';
 import {
   type AdminWorld,
   joinIdleMember,
   withAdminWorld,
 } from '../../../test/fakes/admin-world.ts';
-import { brokerConfig } from '../../../test/fakes/broker-world.ts';
-import { NAME_SERVER } from '../../../test/fakes/real-cluster.ts';
 import { createGroup } from '../groups/changes.ts';
 import { listGroups, showProgress } from '../groups/progress.ts';
 import { createTopic } from '../topics/changes.ts';
 import { showClient, showLag, showLiteTopic, showParent } from './lite-topics.ts';
 
-const [FIRST, SECOND] = ['127.0.0.1:10911', '127.0.0.1:11011'];
-
 /** The group has read 1 of 3 messages of `a` on the first broker, and none of `b` on the second. */
-function withLag(body: (it: AdminWorld, connection: admin.Connection) => Promise<void>) {
-  return withAdminWorld(1, async (it) => {
+function withLag(
+  body: (it: AdminWorld, connection: admin.Connection, cluster: SimulatedCluster) => Promise<void>,
+) {
+  return withAdminWorld(1, async (it, cluster) => {
     const options = { type: 'LITE', queues: 1, liteExpirationMinutes: 60 };
     await createTopic(it.terminal(), 'sessions', options);
     await createGroup(it.terminal(), 'agents', { liteParent: 'sessions' });
-    const [first, second] = [it.liteClient(FIRST), it.liteClient(SECOND)];
+    const [first, second] = [it.liteClient(BROKER_A), it.liteClient(BROKER_B)];
     await first.change('PARTIAL_ADD', ['a']);
     await second.change('PARTIAL_ADD', ['b']);
     await first.send('a', '1');
@@ -32,7 +32,7 @@ function withLag(body: (it: AdminWorld, connection: admin.Connection) => Promise
     await sleep(it.runtime.clock, 2000);
     await second.send('b', 'm');
     await using connection = admin.connect(it.runtime, { nameServers: [NAME_SERVER] });
-    await body(it, connection);
+    await body(it, connection, cluster);
   });
 }
 
@@ -63,21 +63,17 @@ test('a parent, a lite topic, a client and the lag of a group are shown', () =>
   }));
 
 test('a broker group without a master is named, and its lite topics do not count as expired', () =>
-  withLag(async (it) => {
-    const settings = ['brokerName=broker-b', 'brokerId=1', 'brokerRole=SLAVE', 'listenPort=11111'];
-    const slave = await startBroker(
-      it.runtime,
-      brokerConfig([...settings, 'storePathRootDir=/data/slave', `namesrvAddr=${NAME_SERVER}`]),
-    );
+  withLag(async (it, _connection, cluster) => {
+    const settings = ['brokerName=broker-b', 'brokerId=1', 'brokerRole=SLAVE'];
+    cluster.addGroup({ name: 'slave', settings });
     await sleep(it.runtime.clock, 1000);
-    await it.unregisterMaster('broker-b', SECOND);
+    await it.unregisterMaster('broker-b', BROKER_B);
     const terminal = it.terminal();
     await showParent(terminal, 'sessions');
     await showLiteTopic(terminal, 'sessions', 'b');
     await showLag(terminal, 'agents', {});
     const note = 'broker-b has no master now: its lite topics are left out';
     expect(terminal.noted).toEqual([note, note, note]);
-    await slave.close();
   }));
 
 test('a lite group has the lag of its lite topics everywhere, and not that of their parent', () =>
@@ -93,14 +89,14 @@ test('a lite group has the lag of its lite topics everywhere, and not that of th
       const { lag, verdicts } = await admin.diagnoseGroup(connection, 'agents');
       expect([lag, ...verdicts.map(({ kind }) => kind)]).toEqual([3, ...kinds]);
       const expected = ['agents', ['sessions'], expect.any(Number), 1, 2];
-      for await (const { groups } of connection.survey.summary(FIRST)) {
+      for await (const { groups } of connection.survey.summary(BROKER_A)) {
         expect(groups.map((one) => one.slice(0, 5))).toEqual([expected]);
         expect(groups[0]?.[5]).toBeGreaterThan(1500);
       }
     };
     await expectLag(['noMembers']);
     await using _member = await joinIdleMember(it, {
-      broker: FIRST,
+      broker: BROKER_A,
       group: 'agents',
       topic: 'sessions',
     });

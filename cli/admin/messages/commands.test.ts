@@ -1,10 +1,11 @@
 /** The commands that look for messages, on two real brokers. */
+
 import { describe, expect, test } from 'vitest';
 import { traceSteps } from '../../../admin/mod.ts';
 import { Producer, type TraceRecord } from '../../../client/mod.ts';
 import { sleep } from '../../../runtime/mod.ts';
+import { NAME_SERVER } from '../../../simulation/clusters/specs.ts';
 import { withAdminWorld } from '../../../test/fakes/admin-world.ts';
-import { NAME_SERVER } from '../../../test/fakes/real-cluster.ts';
 import { consume } from './consume.ts';
 import { listMessages } from './list.ts';
 import type { MessageForm } from './message-form.ts';

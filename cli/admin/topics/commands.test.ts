@@ -3,8 +3,8 @@ import { expect, test } from 'vitest';
 import * as admin from '../../../admin/mod.ts';
 import { Admin, Producer } from '../../../client/mod.ts';
 import { sleep } from '../../../runtime/mod.ts';
+import { BROKER_B, NAME_SERVER as nameServers } from '../../../simulation/clusters/specs.ts';
 import { withAdminWorld } from '../../../test/fakes/admin-world.ts';
-import { NAME_SERVER as nameServers } from '../../../test/fakes/real-cluster.ts';
 import { createGroup, deleteGroup, updateGroup } from '../groups/changes.ts';
 import { queryMessages } from '../messages/search.ts';
 import { createTopic, deleteTopic, updateTopic } from './changes.ts';
@@ -37,7 +37,7 @@ test('the attributes of a group are set and removed, also where a broker lacks t
     await createGroup(it.terminal(), 'g', options);
     await using connection = admin.connect(it.runtime, { nameServers: [nameServers] });
     expect(await admin.readGroupSettings(connection, 'g')).toMatchObject([options, options]);
-    await connection.direct.deleteGroup('127.0.0.1:11011', 'g');
+    await connection.direct.deleteGroup(BROKER_B, 'g');
     const terminal = it.terminal();
     const attribute = { 'priority.factor': '' };
     await updateGroup(terminal, 'g', { wildcard: false, exclusive: true, attribute });
@@ -55,7 +55,7 @@ test('several topics or groups are deleted together, and none if a name is wrong
       await client.putGroup({ group: name, retryMaxTimes: 3 });
     }
     await client.putGroup({ group: 'a', attributes: { 'priority.factor': '5' } });
-    expect(await client.findGroupConfig('127.0.0.1:11011', 'a')).toMatchObject({
+    expect(await client.findGroupConfig(BROKER_B, 'a')).toMatchObject({
       retryMaxTimes: 3,
       attributes: new Map([['priority.factor', '5']]),
     });
@@ -63,7 +63,7 @@ test('several topics or groups are deleted together, and none if a name is wrong
     const left = async () => {
       const topics = (await client.topics()).filter((name) => name.length === 1);
       const groups = await Promise.all(
-        ['a', 'b', 'c', 'd'].map((name) => client.findGroupConfig('127.0.0.1:11011', name)),
+        ['a', 'b', 'c', 'd'].map((name) => client.findGroupConfig(BROKER_B, name)),
       );
       return [topics.join(''), groups.map((group) => group?.groupName).join('')];
     };

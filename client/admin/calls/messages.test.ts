@@ -1,24 +1,15 @@
 import { expect, test } from 'vitest';
-import { simulated } from '../../../simulation/mod.ts';
-import { FakeCluster } from '../../../test/fakes/cluster.ts';
-import { Producer } from '../../producer/producer.ts';
-import { DirectAdmin } from '../direct-admin.ts';
-
-const LIMITS = { connectTimeoutMs: 1000, callTimeoutMs: 2000, connectionsMax: 1 };
+import { withTopic } from '../../../test/fakes/client/topic-t.ts';
 
 test('a part of a queue is read, however many pulls it takes', () =>
-  simulated(1, async (runtime) => {
-    await using cluster = await FakeCluster.start(runtime, 1);
-    cluster.topics.set('T', 1);
-    await using producer = Producer.start(runtime, { nameServers: cluster.nameServers });
+  withTopic({}, async ({ brokers, producer, direct }) => {
     for (let count = 0; count < 50; count++) {
       await producer.send({ topic: 'T', body: String(count) });
     }
-    await using admin = DirectAdmin.start(runtime, LIMITS);
     const queue = { topic: 'T', brokerName: 'broker-a', queueId: 0 };
-    const address = cluster.brokers[0]?.address ?? '';
+    const address = brokers[0].address;
     const read = async (from: number, to: number): Promise<string[]> => {
-      const messages = await admin.readMessages(address, queue, { from, to });
+      const messages = await direct.readMessages(address, queue, { from, to });
       return messages.map(({ body }) => body.toString());
     };
     const all = Array.from({ length: 50 }, (_, place) => String(place));
@@ -29,16 +20,12 @@ test('a part of a queue is read, however many pulls it takes', () =>
   }));
 
 test('messages that would fill the memory are not read at once', () =>
-  simulated(2, async (runtime) => {
-    await using cluster = await FakeCluster.start(runtime, 1);
-    cluster.topics.set('T', 1);
-    await using producer = Producer.start(runtime, { nameServers: cluster.nameServers });
+  withTopic({}, async ({ brokers, producer, direct }) => {
     // 17 times 4 MiB, which compression makes small on the way.
     const body = Buffer.alloc(4 * 1_048_576, 'x');
     for (let count = 0; count < 17; count++) await producer.send({ topic: 'T', body });
-    await using admin = DirectAdmin.start(runtime, LIMITS);
     const queue = { topic: 'T', brokerName: 'broker-a', queueId: 0 };
-    const read = admin.readMessages(cluster.brokers[0]?.address ?? '', queue, {
+    const read = direct.readMessages(brokers[0].address, queue, {
       from: 0,
       to: 17,
     });

@@ -2,8 +2,8 @@
  * The HTTP API of the dashboard, in front of a simulated cluster, and the files that it reads. No
  * request may get the answer for a bug. Previews are never confirmed, so the cluster stays as it is.
  */
+
 import { notEqual } from 'node:assert/strict';
-import { startBroker } from '../../../broker/mod.ts';
 import { ConfigError, loadConfig } from '../../../config/mod.ts';
 import { allRoutes } from '../../../dashboard/all-routes.ts';
 import { openCluster } from '../../../dashboard/cluster-access.ts';
@@ -15,13 +15,11 @@ import { dashboardMetrics } from '../../../dashboard/metrics.ts';
 import { pathFieldsOf, type Route } from '../../../dashboard/routes/route.ts';
 import { Managed } from '../../../dashboard/state/managed.ts';
 import { meter } from '../../../metrics/mod.ts';
-import { nameServerSchema, startNameServer } from '../../../nameserver/mod.ts';
-import { RemotingClient } from '../../../remoting/mod.ts';
-import { makeDurableFolder, replaceFile, sleep } from '../../../runtime/mod.ts';
+import { replaceFile, sleep } from '../../../runtime/mod.ts';
+import { SimulatedCluster } from '../../../simulation/clusters/simulated-cluster.ts';
+import { BROKER_A, NAME_SERVER, singleBrokers } from '../../../simulation/clusters/specs.ts';
 import { Simulation } from '../../../simulation/mod.ts';
 import { AdminWorld } from '../../fakes/admin-world.ts';
-import { BROKER_AT, brokerConfig } from '../../fakes/broker-world.ts';
-import { NAME_SERVER } from '../../fakes/real-cluster.ts';
 import type { Parser, Parsers } from '../parser.ts';
 
 interface Schema {
@@ -45,7 +43,7 @@ const TEXTS: Readonly<Record<string, string>> = {
   brokerName: 'broker-a',
   broker: 'broker-a',
   cluster: 'DefaultCluster',
-  server: BROKER_AT,
+  server: BROKER_A,
   cursor: 'broker-a=1',
   sql: "own = 'a'",
   key: 'fileReservedTime',
@@ -55,8 +53,8 @@ const TEXTS: Readonly<Record<string, string>> = {
   sourceIps: '192.0.2.0/24',
 };
 
-const simulation = new Simulation(1);
-const runtime = simulation.host('node').boot();
+const cluster = new SimulatedCluster(singleBrokers(1));
+const { runtime, simulation } = cluster;
 const host = { name: 'node', address: '127.0.0.1', homeFolder: '/home', environment: {} };
 const { config } = loadConfig(dashboardSchema, {
   host,
@@ -66,7 +64,7 @@ replaceFile(runtime.disk, '/accounts', ACCOUNTS);
 replaceFile(runtime.disk, '/page/index.html', 'page');
 const parts = makeParts(runtime, config);
 const routes = allRoutes(() => parts);
-const { callOf } = await simulation.settle(startCluster());
+const { callOf } = await cluster.run(fillCluster);
 const server = await createServer({
   ...parts,
   callOf,
@@ -78,12 +76,8 @@ const server = await createServer({
 await server.ready();
 const proof = await parts.sessions.requirePassword('kim', 'secret', '127.0.0.1');
 
-async function startCluster() {
-  makeDurableFolder(runtime.disk, '/home/namesrv');
-  await startNameServer(runtime, loadConfig(nameServerSchema, { host }).config);
-  await startBroker(runtime, brokerConfig([`namesrvAddr=${NAME_SERVER}`]));
-  await sleep(runtime.clock, 1000);
-  const world = new AdminWorld(runtime, new RemotingClient(runtime, {}));
+async function fillCluster() {
+  const world = new AdminWorld(runtime);
   await world.createTopic('orders');
   await world.send('orders', ['a', 'b']);
   await world.sendLater('orders', 'a', 86_400);

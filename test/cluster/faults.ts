@@ -1,34 +1,47 @@
 /**
  * What can happen to a cluster, one row each, for all builders. A strike may leave servers down or
- * cut off until the cluster is healed. No row destroys a copy of a message.
+ * cut off until the cluster is healed. No row destroys a copy of a message. `process-faults.ts` adds the
+ * rows that only real processes can meet.
  */
-import type { Prng } from '../../simulation/core/prng.ts';
+import { sleep } from '../../runtime/mod.ts';
 import { CLIENTS, type RunningCluster, type Server, serversOf } from './running-cluster.ts';
-import { brokerCountOf, type ClusterSpec, type GroupSpec, type Role, type Site } from './spec.ts';
+import { brokerCountOf, type ClusterSpec, type GroupSpec } from './spec.ts';
+import {
+  allOf,
+  anyOf,
+  atStandby,
+  brokersOf,
+  masterOf,
+  othersOf,
+  replicasOf,
+  shuffledBrokersOf,
+  type Target,
+} from './target.ts';
 
-export interface Target {
-  readonly cluster: RunningCluster;
-  readonly prng: Prng;
-  /** The broker group that a fault of brokers strikes. */
-  readonly group: GroupSpec;
-  /** The site that serves clients. */
-  readonly primary: Site;
-}
+export type { Target };
 
-export interface Fault {
+type Fits = (spec: ClusterSpec, group: GroupSpec) => boolean;
+
+export interface Fault<C extends RunningCluster = RunningCluster> {
   /** Whether it can happen there; by default everywhere. */
-  readonly fits?: (spec: ClusterSpec, group: GroupSpec) => boolean;
+  readonly fits?: Fits;
   /** The builder must have `cut`. */
   readonly needsLinks?: true;
   /** No client may have to wait because of it. */
   readonly isHarmless?: true;
-  readonly strike: (target: Target) => Promise<void>;
+  readonly strike: (target: Target<C>) => Promise<void>;
 }
 
-const isReplicated: Fault['fits'] = (_, group) => brokerCountOf(group) > 1;
-const hasControllers: Fault['fits'] = (_, group) => group.replication === 'controllers';
-const hasProxies: Fault['fits'] = ({ proxies = 0 }) => proxies > 0;
-const hasStandby: Fault['fits'] = (spec) => spec.hasStandby === true;
+export const isReplicated: Fits = (_, group) => brokerCountOf(group) > 1;
+export const hasControllers: Fits = (_, group) => group.replication === 'controllers';
+export const hasFive: Fits = (_, group) => brokerCountOf(group) === 5;
+const hasProxies: Fits = ({ proxies = 0 }) => proxies > 0;
+const hasStandby: Fits = (spec) => spec.hasStandby === true;
+
+/** Longer than the controllers wait for a heartbeat at first. */
+const LONG_PAUSE_MS = 1500;
+/** A starved server runs for this long between its pauses. */
+const RUN_MS = 200;
 
 const table = {
   'master killed': { strike: async (target) => kill([await masterOf(target)]) },
@@ -44,8 +57,7 @@ const table = {
   'master cut off from the other servers': {
     needsLinks: true,
     async strike(target) {
-      const others = target.cluster.servers.filter(({ role }) => role !== 'proxy');
-      await separate(target, [await masterOf(target)], namesOf(others));
+      await separate(target, [await masterOf(target)], namesOf(await othersOf(target)));
     },
   },
   'master cut off from clients and proxies': {
@@ -61,6 +73,58 @@ const table = {
       await target.cluster.cut?.((await masterOf(target)).name, CLIENTS, true);
     },
   },
+  'no server hears the master': {
+    needsLinks: true,
+    strike: async (it) => silence(it, [await masterOf(it)], await othersOf(it)),
+  },
+  'master hears no server': {
+    needsLinks: true,
+    strike: async (it) => silence(it, await othersOf(it), [await masterOf(it)]),
+  },
+  'master cut off from its replicas': {
+    fits: isReplicated,
+    needsLinks: true,
+    strike: async (it) => separate(it, [await masterOf(it)], namesOf(await replicasOf(it))),
+  },
+  'no replica hears the master': {
+    fits: isReplicated,
+    needsLinks: true,
+    strike: async (it) => silence(it, [await masterOf(it)], await replicasOf(it)),
+  },
+  'master hears no replica': {
+    fits: isReplicated,
+    needsLinks: true,
+    strike: async (it) => silence(it, await replicasOf(it), [await masterOf(it)]),
+  },
+  'master starved, 5 pauses of 0.7 s': {
+    strike: async (target) => starve(target, [await masterOf(target)], 5, 700),
+  },
+  'master starved, 4 pauses of 1.5 s': {
+    strike: async (target) => starve(target, [await masterOf(target)], 4),
+  },
+  'whoever is the master starved, 15 pauses of 1.5 s': {
+    fits: isReplicated,
+    async strike(target) {
+      let master = await masterOf(target);
+      for (let round = 0; round < 15; round++) {
+        await starve(target, [master], 1);
+        master = (await target.cluster.findMaster(target.group.name, target.primary)) ?? master;
+      }
+    },
+  },
+  'ten masters killed in a row': {
+    fits: isReplicated,
+    async strike(target) {
+      for (let count = 0; count < 10; count++) {
+        await kill([await masterOf(target)]);
+        await target.cluster.heal();
+      }
+    },
+  },
+  'replica stopped': {
+    fits: isReplicated,
+    strike: async (target) => target.prng.pick(await replicasOf(target)).stop(),
+  },
   'replica killed': {
     fits: isReplicated,
     strike: async (target) => kill([target.prng.pick(await replicasOf(target))]),
@@ -71,9 +135,7 @@ const table = {
   },
   'all replicas frozen': {
     fits: isReplicated,
-    async strike(target) {
-      await Promise.all((await replicasOf(target)).map((replica) => freeze(target, replica)));
-    },
+    strike: async (target) => freeze(target, ...(await replicasOf(target))),
   },
   'all brokers but one replica killed': {
     fits: isReplicated,
@@ -83,8 +145,66 @@ const table = {
     },
   },
   'broker group killed': { strike: (target) => kill(brokersOf(target)) },
+  'all brokers starved, 15 pauses of 1.5 s': { strike: (it) => starve(it, brokersOf(it), 15) },
+  'two of five brokers killed': {
+    fits: hasFive,
+    strike: (it) => kill(shuffledBrokersOf(it).slice(3)),
+  },
+  'three of five brokers killed': {
+    fits: hasFive,
+    strike: (it) => kill(shuffledBrokersOf(it).slice(2)),
+  },
+  'two of five brokers frozen': {
+    fits: hasFive,
+    strike: (target) => freeze(target, ...shuffledBrokersOf(target).slice(3)),
+  },
+  'three of five brokers frozen': {
+    fits: hasFive,
+    strike: (target) => freeze(target, ...shuffledBrokersOf(target).slice(2)),
+  },
+  'one or two of five brokers cut off from the others': {
+    fits: hasFive,
+    needsLinks: true,
+    strike(target) {
+      const brokers = shuffledBrokersOf(target);
+      const few = brokers.splice(0, target.prng.between(1, 2));
+      return separate(target, few, namesOf(brokers));
+    },
+  },
+  // Only the fifth reaches both pairs.
+  'bridge of five brokers': {
+    fits: hasFive,
+    needsLinks: true,
+    strike(target) {
+      const brokers = shuffledBrokersOf(target);
+      return separate(target, brokers.slice(0, 2), namesOf(brokers.slice(3)));
+    },
+  },
+  // Each reaches only its two neighbours: each sees a majority, and no two the same.
+  'ring of five brokers': {
+    fits: hasFive,
+    needsLinks: true,
+    async strike(target) {
+      const ring = shuffledBrokersOf(target);
+      const across = (index: number) => namesOf(ring.filter((_, at) => at === (index + 2) % 5));
+      await Promise.all(ring.map((broker, index) => separate(target, [broker], across(index))));
+    },
+  },
+  'controller stopped': { fits: hasControllers, strike: (it) => anyOf(it, 'controller').stop() },
+  'controller frozen': {
+    fits: hasControllers,
+    strike: (it) => freeze(it, anyOf(it, 'controller')),
+  },
   'controller killed': { fits: hasControllers, strike: (it) => kill([anyOf(it, 'controller')]) },
   'all controllers killed': { fits: hasControllers, strike: (it) => kill(allOf(it, 'controller')) },
+  'all controllers and the master killed': {
+    fits: hasControllers,
+    strike: async (target) => kill([...allOf(target, 'controller'), await masterOf(target)]),
+  },
+  'controllers starved, 3 pauses of 1.5 s': {
+    fits: hasControllers,
+    strike: (target) => starve(target, allOf(target, 'controller'), 3),
+  },
   'name server killed': { strike: (target) => kill([anyOf(target, 'nameserver')]) },
   'name server frozen': { strike: (target) => freeze(target, anyOf(target, 'nameserver')) },
   'all name servers killed': { strike: (target) => kill(allOf(target, 'nameserver')) },
@@ -124,38 +244,11 @@ const table = {
 export type FaultName = keyof typeof table;
 export const faults: Readonly<Record<FaultName, Fault>> = table;
 
-function allOf({ cluster, primary }: Target, role: Role): Server[] {
-  return serversOf(cluster, role, primary);
-}
-
-function anyOf(target: Target, role: Role): Server {
-  return target.prng.pick(allOf(target, role));
-}
-
-function brokersOf(target: Target): Server[] {
-  return allOf(target, 'broker').filter(({ group }) => group === target.group.name);
-}
-
-async function masterOf({ cluster, group, primary }: Target): Promise<Server> {
-  const master = await cluster.findMaster(group.name, primary);
-  if (master === undefined) throw new Error(`Cannot strike ${group.name}: it has no master`);
-  return master;
-}
-
-async function replicasOf(target: Target): Promise<Server[]> {
-  const master = await masterOf(target);
-  return brokersOf(target).filter((broker) => broker !== master);
-}
-
-function atStandby(target: Target): Target {
-  return { ...target, primary: target.primary === 'east' ? 'west' : 'east' };
-}
-
 function namesOf(servers: readonly Server[]): string[] {
   return servers.map(({ name }) => name);
 }
 
-async function kill(servers: readonly Server[]): Promise<void> {
+export async function kill(servers: readonly Server[]): Promise<void> {
   await Promise.all(servers.map(async (server) => server.kill()));
 }
 
@@ -164,17 +257,41 @@ async function restart(servers: readonly Server[]): Promise<void> {
   await Promise.all(servers.map(async (server) => server.start()));
 }
 
-/** Some pauses end before a client's or a controller's time limit, and some after. */
-function freeze({ prng }: Target, server: Server): Promise<void> {
-  return server.pause(prng.between(1000, 8000));
+/** Without `freeze`, some pauses end before a client's or a controller's time limit, and some after. */
+async function freeze({ prng }: Target, ...servers: readonly Server[]): Promise<void> {
+  await Promise.all(
+    servers.map(async (it) => (it.freeze ? it.freeze() : it.pause(prng.between(1000, 8000)))),
+  );
 }
 
-async function separate(
+async function starve(
+  { cluster }: Target,
+  servers: readonly Server[],
+  rounds: number,
+  pauseMs = LONG_PAUSE_MS,
+): Promise<void> {
+  for (let round = 0; round < rounds; round++) {
+    await Promise.all(servers.map((server) => server.pause(pauseMs)));
+    await sleep(cluster.runtime.clock, RUN_MS);
+  }
+}
+
+/** All cuts begin at one moment. */
+export async function separate(
   { cluster }: Target,
   some: readonly Server[],
   others: readonly string[],
+  isOneWay = false,
 ): Promise<void> {
-  for (const { name } of some) {
-    for (const other of others) if (other !== name) await cluster.cut?.(name, other);
-  }
+  const cutOff = ({ name }: Server) =>
+    others.filter((it) => it !== name).map(async (it) => cluster.cut?.(name, it, isOneWay));
+  await Promise.all(some.flatMap(cutOff));
+}
+
+function silence(
+  target: Target,
+  senders: readonly Server[],
+  receivers: readonly Server[],
+): Promise<void> {
+  return separate(target, senders, namesOf(receivers), true);
 }

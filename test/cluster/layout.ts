@@ -173,6 +173,6 @@ function namesOf(site: Site, stem: string, length: number): string[] {
 }
 
 /** In a list of peers, a dash ends the id. */
-function idOf(controller: string): string {
+export function idOf(controller: string): string {
   return controller.replaceAll('-', '');
 }

@@ -20,7 +20,7 @@ const CLAIM_PORT = 9000;
  */
 export async function loopback(): Promise<Network> {
   for (let number = 0; number < 256; number++) {
-    const subnet = `127.79.${number}`;
+    const subnet = `127.80.${number}`;
     const claim = await tryToListen(`${subnet}.254`);
     if (claim === undefined) continue;
     const hosts = new Map<string, Host>();
@@ -30,7 +30,7 @@ export async function loopback(): Promise<Network> {
       [Symbol.dispose]: () => void claim.close(),
     };
   }
-  throw new Error('Cannot make a network: all subnets of 127.79.0.0/16 are in use');
+  throw new Error('Cannot make a network: all subnets of 127.80.0.0/16 are in use');
 }
 
 async function tryToListen(address: string): Promise<Server | undefined> {

@@ -7,7 +7,7 @@ import { nodeRuntime } from '../../runtime/node/mod.ts';
 import type { Caps } from '../processes/capped.ts';
 import { Scratch } from '../processes/scratch.ts';
 import { SmallDisk } from '../processes/small-disk.ts';
-import { PORTS, planServers, type ServerPlan } from './layout.ts';
+import { idOf, PORTS, planServers, type ServerPlan } from './layout.ts';
 import { findElected, findGroupObstacle, isReady, listLeaders } from './logged-state.ts';
 import { Namespaces } from './namespaces.ts';
 import { loopback, type Network } from './network.ts';
@@ -107,9 +107,21 @@ export class ProcessCluster implements RunningCluster<ProcessServer>, AsyncDispo
     return master;
   }
 
+  /** The controller that most of the others follow. */
+  requireLeader(site: Site = 'east'): ProcessServer {
+    const controllers = serversOf(this, 'controller', site);
+    const followed = listLeaders(controllers);
+    const leader = controllers.find(
+      ({ name }) => 2 * followed.filter((id) => id === idOf(name)).length > followed.length,
+    );
+    if (leader === undefined) throw new Error(`No controller leads\n${this.story()}`);
+    return leader;
+  }
+
   async heal(): Promise<void> {
     if (this.network instanceof Namespaces) await this.network.mend();
     for (const server of this.servers) {
+      server.freeDisk();
       server.thaw();
       server.start();
     }
@@ -163,10 +175,10 @@ export class ProcessCluster implements RunningCluster<ProcessServer>, AsyncDispo
   async #addServers({ diskBytes, capsOf, checkout }: ProcessOptions): Promise<void> {
     const hostOf = (server: string): string => this.network.host(server).address;
     for (const plan of planServers(this.spec, { hostOf, tlsFolder: this.folder })) {
-      const hasDisk = plan.role === 'broker' && diskBytes !== undefined;
-      const folder = hasDisk ? await this.#mountDisk(diskBytes) : `${this.folder}/${plan.name}`;
+      const hasOwnDisk = plan.role === 'broker' && diskBytes !== undefined;
+      const folder = hasOwnDisk ? await this.#mountDisk(diskBytes) : `${this.folder}/${plan.name}`;
       const host = this.network.host(plan.name);
-      const server = new ProcessServer(plan, { host, folder, caps: capsOf?.(plan) });
+      const server = new ProcessServer(plan, { host, folder, hasOwnDisk, caps: capsOf?.(plan) });
       server.checkout = checkout;
       this.servers.push(this.#open.use(server));
     }

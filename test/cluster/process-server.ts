@@ -1,5 +1,5 @@
 /** One server of a cluster as a real process, which can be killed, frozen and started again. */
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CONTAINED } from '../../runtime/mod.ts';
 import { Capped, type Caps } from '../processes/capped.ts';
@@ -15,6 +15,7 @@ export interface ServerPlace {
   readonly host: Host;
   /** For its file of settings, and for `store`, which has all its data. */
   readonly folder: string;
+  readonly hasOwnDisk: boolean;
   readonly caps: Caps | undefined;
 }
 
@@ -31,6 +32,9 @@ export class ProcessServer implements Server, AsyncDisposable {
   readonly log = new ServerLog();
   /** The version that it runs from its next start on; by default the present one. */
   checkout: string | undefined;
+  /** Faults freeze it instead of ending it, so that a leak has the time to show. */
+  isLasting = false;
+  readonly #hasOwnDisk: boolean;
   readonly #caps: Caps | undefined;
   readonly #capped: Capped[] = [];
   readonly #options: Record<string, string> = {};
@@ -39,7 +43,7 @@ export class ProcessServer implements Server, AsyncDisposable {
   #isWanted = false;
   #isFrozen = false;
 
-  constructor(plan: ServerPlan, { host, folder, caps }: ServerPlace) {
+  constructor(plan: ServerPlan, { host, folder, hasOwnDisk, caps }: ServerPlace) {
     this.name = plan.name;
     this.role = plan.role;
     this.site = plan.site;
@@ -47,6 +51,7 @@ export class ProcessServer implements Server, AsyncDisposable {
     this.address = `${host.address}:${PORTS[plan.role]}`;
     this.host = host;
     this.folder = folder;
+    this.#hasOwnDisk = hasOwnDisk;
     this.#caps = caps;
     this.#file = `${folder}/${plan.role}.conf`;
     mkdirSync(folder, { recursive: true });
@@ -97,11 +102,13 @@ export class ProcessServer implements Server, AsyncDisposable {
 
   async stop(): Promise<void> {
     this.thaw();
-    await this.#end('stopped', 'SIGTERM');
+    if (this.isLasting) this.freeze();
+    else await this.#end('stopped', 'SIGTERM');
   }
 
-  kill(): Promise<void> {
-    return this.#end('killed', 'SIGKILL');
+  async kill(): Promise<void> {
+    if (this.isLasting) this.freeze();
+    else await this.#end('killed', 'SIGKILL');
   }
 
   freeze(): void {
@@ -124,8 +131,24 @@ export class ProcessServer implements Server, AsyncDisposable {
     if (!this.#isFrozen) this.#signal('SIGCONT');
   }
 
+  /** Writes to its disk, which must be a small one, until nothing more fits. */
+  fillDisk(): void {
+    if (!this.#hasOwnDisk) {
+      throw new Error(`Cannot fill the disk of ${this.name}: others use it too`);
+    }
+    try {
+      for (const block = Buffer.alloc(1 << 20); ;) appendFileSync(`${this.folder}/filler`, block);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'ENOSPC') throw error;
+    }
+  }
+
+  freeDisk(): void {
+    rmSync(`${this.folder}/filler`, { force: true });
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.kill();
+    await this.#end('killed', 'SIGKILL');
     for (const capped of this.#capped) await capped[Symbol.asyncDispose]();
     // The server has survived a bug, which no other check may have noticed.
     const line = this.log.text.split('\n').find((one) => one.includes(CONTAINED));

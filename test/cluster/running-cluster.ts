@@ -15,6 +15,8 @@ export interface Server extends Pick<ServerPlan, 'name' | 'role' | 'site' | 'gro
   kill(): void | Promise<void>;
   /** Resolves when the process gets time again. */
   pause(durationMs: number): Promise<void>;
+  /** Pauses it until `heal`. */
+  freeze?(): void;
 }
 
 export interface RunningCluster<S extends Server = Server> {

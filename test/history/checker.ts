@@ -4,6 +4,7 @@
  */
 import type { Event, EventOf } from './events.ts';
 import { type Debt, History, type Message, placesOf, type Subscription, wants } from './history.ts';
+import { findFallingOffsets, findJumps, findPassedOver } from './queue-order.ts';
 
 export interface Finding {
   readonly text: string;
@@ -59,6 +60,15 @@ const rules = {
       }
     }
   },
+
+  /** The messages of one sender have rising offsets in a queue. */
+  'offsets fall': findFallingOffsets,
+
+  /** A group gets a queue in the order of its offsets. */
+  jumped: findJumps,
+
+  /** Such a group gets a message from the place that its sender was told, and not only a copy. */
+  'passed over': findPassedOver,
 
   /** A message is stored once, where that is promised. */
   *twice(history) {

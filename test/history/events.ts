@@ -24,6 +24,8 @@ export interface Send {
   readonly tag?: string | undefined;
   /** It must not be delivered before this time. */
   readonly dueMs?: number | undefined;
+  /** In its queue it comes after all that its client has sent before. */
+  readonly keepsOrder?: boolean | undefined;
   /** The client promises to store it in one place only. */
   readonly isOnce?: boolean | undefined;
   /** Its sender has no right to send it. */
@@ -58,6 +60,8 @@ export interface Subscribed {
   /** By default all. */
   readonly tags?: readonly string[] | undefined;
   readonly isOrdered?: boolean | undefined;
+  /** It gets every message of a queue, with such offsets. Repeats do not count. */
+  readonly offsets?: 'rising' | 'without gaps' | undefined;
   /** No message may take longer, once the cluster has had time to recover from a disturbance. */
   readonly withinMs?: number | undefined;
 }

@@ -41,6 +41,14 @@ export function longestPauseMs(
   );
 }
 
+/** The longest time in which one queue delivered nothing, that overlaps with the given time. */
+export function longestQueuePauseMs(history: History, fromMs?: number, untilMs?: number): number {
+  const queues = Map.groupBy(history.all('delivered'), ({ group, place }) =>
+    [group, place?.brokerGroup, place?.queueId].join(),
+  );
+  return longest(Array.from(queues.values(), (all) => longestPauseMs(all, fromMs, untilMs)));
+}
+
 function longest(durationsMs: readonly number[]): number {
   return durationsMs.reduce((most, one) => Math.max(most, one), 0);
 }

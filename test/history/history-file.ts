@@ -1,5 +1,5 @@
 /** The history of real processes: each client appends lines of JSON to a file. */
-import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { appendFileSync, closeSync, existsSync, fstatSync, openSync, readSync } from 'node:fs';
 import type { Event, Write } from './events.ts';
 import { History } from './history.ts';
 
@@ -10,11 +10,35 @@ export function writerOf(file: string): Write {
 
 /** Each file must have the answers to its own sends. */
 export function readHistory(...files: readonly string[]): History {
-  return new History(files.filter((file) => existsSync(file)).flatMap(readEvents));
+  return new History(files.flatMap((file) => new HistoryFile(file).read()));
 }
 
-/** Leaves out the text after the last line break: another process may be writing that line. */
-function readEvents(file: string): Event[] {
-  const lines = readFileSync(file, 'utf8').split('\n').slice(0, -1);
-  return lines.map((line) => JSON.parse(line) as Event);
+/** Follows a file while it grows. */
+export class HistoryFile {
+  readonly #path: string;
+  readonly #events: Event[] = [];
+  #readBytes = 0;
+
+  constructor(path: string) {
+    this.#path = path;
+  }
+
+  /** All events until now. */
+  read(): readonly Event[] {
+    for (const event of this.readNew()) this.#events.push(event);
+    return this.#events;
+  }
+
+  /** Leaves out the text after the last line break: another process may be writing that line. */
+  readNew(): Event[] {
+    if (!existsSync(this.#path)) return [];
+    const file = openSync(this.#path, 'r');
+    const bytes = Buffer.alloc(fstatSync(file).size - this.#readBytes);
+    readSync(file, bytes, { position: this.#readBytes });
+    closeSync(file);
+    const end = bytes.lastIndexOf('\n') + 1;
+    this.#readBytes += end;
+    const lines = bytes.toString('utf8', 0, end).split('\n').slice(0, -1);
+    return lines.map((line) => JSON.parse(line) as Event);
+  }
 }

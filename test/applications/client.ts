@@ -1,7 +1,7 @@
 /** What an application needs of a client library. Each kind of client is one row of `clients.ts`. */
 import type { Credentials } from '../../protocol/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
-import type { Place } from '../history/events.ts';
+import type { Acknowledged, Place } from '../history/events.ts';
 
 /** How clients reach a cluster. */
 export interface Access {
@@ -21,7 +21,7 @@ export interface Outgoing {
 }
 
 export type Outcome =
-  | { readonly isAcknowledged: true; readonly place?: Place | undefined }
+  | ({ readonly isAcknowledged: true } & Pick<Acknowledged, 'place' | 'isPending'>)
   | { readonly isAcknowledged: false; readonly isNotStored: boolean; readonly reason: string };
 
 export interface ProducingClient {

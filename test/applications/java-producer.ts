@@ -84,9 +84,9 @@ export class JavaProducer implements ProducingClient {
     const address = this.#session.findMaster(queue.bname) ?? '';
     const request = { header, body: Buffer.from(body), timeoutMs, outcomes: RESULT_CODES };
     const answer = await remoting.request(address, brokerRequests.SEND_MESSAGE_V2, request);
-    const isPlaced = answer.code === responseCodes.SUCCESS && delayMs === undefined;
+    if (answer.code !== responseCodes.SUCCESS) return { isAcknowledged: true, isPending: true };
     const { queueId, queueOffset: offset } = answer.header;
-    const place = isPlaced ? { brokerGroup: queue.bname, queueId, offset } : undefined;
+    const place = delayMs ? undefined : { brokerGroup: queue.bname, queueId, offset };
     return { isAcknowledged: true, place };
   }
 }

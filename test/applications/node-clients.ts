@@ -55,13 +55,13 @@ export async function startTransactionProducer(
     checker: ({ body }) => decisions.get(body.toString()) ?? 'rollback',
   });
   const send = async (message: Outgoing): Promise<Outcome> => {
-    const { error } = await producer.send(messageOf(message), () => {
+    const { error, isConfirmed } = await producer.send(messageOf(message), () => {
       const decision = random.below(4) === 0 ? 'rollback' : 'commit';
       decisions.set(message.body, decision);
       return random.below(4) === 0 ? 'unknown' : decision;
     });
-    const isCommitted = decisions.get(message.body) === 'commit';
-    return isCommitted ? { isAcknowledged: true } : refusal(error ?? 'rolled back', true);
+    if (decisions.get(message.body) !== 'commit') return refusal(error ?? 'rolled back', true);
+    return { isAcknowledged: true, isPending: !isConfirmed };
   };
   return {
     // Without a local transaction, the checker rolls the message back.

@@ -71,7 +71,7 @@ export class Sending {
     const outcome = await this.#client.send({ topic, body, key, tag, delayMs });
     if (outcome.isAcknowledged) {
       this.acknowledged++;
-      this.#write({ type: 'acknowledged', id, place: outcome.place });
+      this.#write({ type: 'acknowledged', id, place: outcome.place, isPending: outcome.isPending });
     } else {
       this.#write({
         type: 'refused',

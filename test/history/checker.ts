@@ -37,6 +37,7 @@ const rules = {
     for (const debt of history.debts) {
       const { withinMs } = debt.subscription.first;
       if (withinMs === undefined || debt.attempt === undefined) continue;
+      if (debt.message.acknowledged.isPending) continue;
       const waitedMs = longestCalmMs(history, debt.dueMs, debt.attempt.atMs);
       if (waitedMs > withinMs) yield findingOf(debt, `waited ${Math.round(waitedMs)} ms`);
     }
@@ -123,6 +124,7 @@ const rules = {
       const { from, askedMs } = subscription.first;
       if (from !== 'last' || askedMs === undefined) continue;
       for (const message of listDelivered(history, subscription)) {
+        if (message.acknowledged?.isPending) continue;
         const storedMs = Math.max(message.acknowledged?.atMs ?? Infinity, message.send.dueMs ?? 0);
         if (storedMs < askedMs) {
           yield { ...about(message, 'is older than its group'), subscription };
@@ -161,7 +163,9 @@ const rules = {
 
   *'lag too low'(history) {
     for (const answer of history.all('reported')) {
-      const waiting = listWaiting(history, answer, 0).filter((it) => !it.message.send.dueMs);
+      const waiting = listWaiting(history, answer, 0).filter(
+        ({ message }) => !message.send.dueMs && !message.acknowledged.isPending,
+      );
       if (answer.lag === undefined || answer.lag >= waiting.length) continue;
       yield reportOf(answer, waiting, `has lag ${answer.lag}, but ${waiting.length} wait`);
     }
@@ -249,7 +253,10 @@ function listWaiting(history: History, answer: EventOf<'reported'>, waitedMs: nu
 function longestCalmMs(history: History, fromMs: number, untilMs: number): number {
   let calmFromMs = fromMs;
   let longestMs = 0;
-  const disturbances = history.all('disturbed').toSorted((a, b) => a.askedMs - b.askedMs);
+  const disturbances = history
+    .all('disturbed')
+    .filter((it) => !it.isHarmless)
+    .toSorted((a, b) => a.askedMs - b.askedMs);
   for (const { askedMs, atMs } of disturbances) {
     longestMs = Math.max(longestMs, Math.min(askedMs, untilMs) - calmFromMs);
     calmFromMs = Math.max(calmFromMs, atMs + RECOVERY_MS);

@@ -37,6 +37,8 @@ export interface Acknowledged {
   readonly type: 'acknowledged';
   readonly id: string;
   readonly place?: Place | undefined;
+  /** It becomes visible at an unknown time, as a transaction does that waits for its check. */
+  readonly isPending?: boolean | undefined;
 }
 
 export interface Refused {
@@ -115,6 +117,8 @@ export interface Disturbed {
   readonly type: 'disturbed';
   readonly what: string;
   readonly askedMs: number;
+  /** No client may have to wait because of it, so time limits do count. */
+  readonly isHarmless?: boolean | undefined;
   /** The guarantees allow it to lose what was acknowledged from this time until the event. */
   readonly losesFromMs?: number | undefined;
   /** It has removed messages that all groups had read. A later group need not get any older one. */

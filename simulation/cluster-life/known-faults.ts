@@ -1,0 +1,210 @@
+/**
+ * Faults of today's design, which docs/internals/known-gaps.md lists for users. A life may show them.
+ * Each row excuses as little as it can, from the history alone, and names a seed that shows it. Once
+ * that seed stops showing it, a test fails, and the row must go.
+ */
+import { type FaultName, faults } from '../../test/cluster/faults.ts';
+import { findChange, type Rule, type Violation } from '../../test/history/checker.ts';
+import { ABSENT, type EventOf } from '../../test/history/events.ts';
+import type { History, Message, Subscription } from '../../test/history/history.ts';
+import type { ChangeName } from './changes.ts';
+
+interface KnownFault {
+  readonly seed: number;
+  readonly rules: readonly Rule[];
+  readonly explains: (violation: Violation, history: History) => boolean;
+}
+
+/** A skipped message also makes the reports about its group wrong. */
+const SKIPS: readonly Rule[] = ['lost', 'lag too low', 'healthy but stuck'];
+/** For so long after a fault, a name server or a client may lack a broker group. */
+const STALE_MS = 65_000;
+const LAYOUT_CHANGES: readonly ChangeName[] = [
+  'more queues',
+  'fewer queues',
+  'broker group added',
+  'broker group removed',
+  'topic deleted and made again',
+];
+
+const table = {
+  'a new group gets messages from before its start': {
+    seed: 3,
+    rules: ['too old'],
+    explains: () => true,
+  },
+
+  'a new group skips messages of a broker group that it has not asked yet': {
+    seed: 0,
+    rules: SKIPS,
+    explains: forEachMessage(
+      (message, { first }, history) =>
+        first.from === 'last' && !hadReadThere(history, first.group, message),
+    ),
+  },
+
+  'lag leaves out a broker group that the group has not asked yet': {
+    seed: 0,
+    rules: ['lag too low'],
+    explains: ({ answer, messages, subscription }, history) =>
+      messages.some(
+        (it) => !hadReadThere(history, subscription?.first.group ?? '', it, answer?.askedMs),
+      ),
+  },
+
+  'running consumers skip messages of a topic that was made again': {
+    seed: 0,
+    rules: [...SKIPS, 'late'],
+    explains: forEachMessage(({ send }, { first }, history) =>
+      history
+        .deletionsOf('topic', send.topic)
+        .some(({ askedMs, atMs }) => first.atMs < atMs && askedMs < send.atMs),
+    ),
+  },
+
+  'a change misses a broker group that is away': {
+    seed: 6,
+    rules: ['change missed', 'undeleted'],
+    explains({ answer, messages: [message] }, history) {
+      const asked =
+        answer?.type === 'seen'
+          ? [findChange(history, answer)]
+          : history.deletionsOf('topic', message?.send.topic ?? '');
+      return asked.some((change) => change && listFaults(history, change.askedMs).length > 0);
+    },
+  },
+
+  'an added broker group gets no settings of consumer groups': {
+    seed: 8,
+    rules: ['change missed', 'disordered'],
+    explains({ answer, messages, subscription }, history) {
+      const isAdded = (group: string | undefined): boolean => group !== undefined && group > 'c';
+      if (answer?.type === 'seen') return answer.kind === 'group' && isAdded(answer.where);
+      const isThere = messages.every((it) => isAdded(placeOf(it)?.brokerGroup));
+      return isThere && isBehindProxy(subscription) && history.all('disturbed').length > 0;
+    },
+  },
+
+  'the Node producer scatters the messages of a key': {
+    seed: 7,
+    rules: ['disordered'],
+    explains: ({ messages }) => isSentBy(messages, 'node') && areInTwoQueues(messages),
+  },
+
+  'a group that nobody has created reads a FIFO topic out of order': {
+    seed: 2,
+    rules: ['disordered'],
+    explains: ({ subscription, messages: [earlier] }, history) =>
+      isBehindProxy(subscription) &&
+      !history
+        .all('changed')
+        .some(
+          ({ name, state, atMs }) =>
+            name === subscription?.first.group &&
+            state !== ABSENT &&
+            atMs < (earlier?.send.atMs ?? 0),
+        ),
+  },
+
+  'a key changes its queue when queues or broker groups come and go': {
+    seed: 4,
+    rules: ['disordered'],
+    explains: ({ messages }, history) =>
+      areInTwoQueues(messages) &&
+      listBetween(history, messages).some(({ what }) => LAYOUT_CHANGES.some((it) => it === what)),
+  },
+
+  'a key changes its queue when a name server lacks a broker group': {
+    seed: 0,
+    rules: ['disordered'],
+    explains: ({ messages }, history) =>
+      areInTwoQueues(messages) && listBetween(history, messages).some(({ what }) => what in faults),
+  },
+
+  'a member with an older filter passes what a newer member wants': {
+    seed: 0,
+    rules: SKIPS,
+    explains: forEachMessage(({ send }, { members }) =>
+      members.some(({ tags }) => tags?.includes(send.tag ?? '') === false),
+    ),
+  },
+
+  'the Node producer stores a message twice if its answer is lost': {
+    seed: 0,
+    rules: ['twice'],
+    explains: ({ messages }) => isSentBy(messages, 'node'),
+  },
+
+  'a group with a backlog takes the whole quota of a topic': {
+    seed: 0,
+    rules: ['late'],
+    explains: forEachMessage(({ send }, _, history) =>
+      history.subscriptions.some(
+        ({ first }) =>
+          first.topic === send.topic && first.group.includes('replay') && first.atMs < send.atMs,
+      ),
+    ),
+  },
+} as const satisfies Record<string, KnownFault>;
+
+export type KnownFaultName = keyof typeof table;
+export const knownFaults: Readonly<Record<KnownFaultName, KnownFault>> = table;
+
+export function findKnownFault(violation: Violation, history: History): KnownFaultName | undefined {
+  return (Object.keys(knownFaults) as KnownFaultName[]).find((name) => {
+    const { rules, explains } = knownFaults[name];
+    return rules.includes(violation.rule) && explains(violation, history);
+  });
+}
+
+/** A report is wrong for a known reason if that explains any message that it misses. */
+function forEachMessage(
+  explains: (message: Message, subscription: Subscription, history: History) => boolean,
+): KnownFault['explains'] {
+  return ({ messages, subscription }, history) =>
+    subscription !== undefined && messages.some((it) => explains(it, subscription, history));
+}
+
+/** As anybody was told it. */
+function placeOf({ acknowledged, deliveries }: Message) {
+  return acknowledged?.place ?? deliveries.find(({ place }) => place !== undefined)?.place;
+}
+
+/** Messages in removed queues have no known place. */
+function areInTwoQueues(messages: readonly Message[]): boolean {
+  const [one, other] = messages.map(placeOf);
+  if (one === undefined || other === undefined) return true;
+  return one.brokerGroup !== other.brokerGroup || one.queueId !== other.queueId;
+}
+
+/** Whether the group had got any message from the broker group of this one, by default before it. */
+function hadReadThere(history: History, group: string, message: Message, untilMs?: number) {
+  const there = placeOf(message)?.brokerGroup;
+  const isEarlier = (it: EventOf<'delivered'>): boolean =>
+    it.group === group && it.atMs < (untilMs ?? message.send.atMs);
+  return history.messages
+    .values()
+    .some((it) => it.deliveries.some(isEarlier) && placeOf(it)?.brokerGroup === there);
+}
+
+function isSentBy([message]: readonly Message[], kind: string): boolean {
+  return message?.send.client.startsWith(`${kind}#`) ?? false;
+}
+
+function isBehindProxy(subscription: Subscription | undefined): boolean {
+  return /^(?:grpc|http)#/.test(subscription?.first.member ?? '');
+}
+
+/** The disturbances that may have changed a route between the sends of two messages. */
+function listBetween(history: History, [earlier, later]: readonly Message[]) {
+  const fromMs = (earlier?.send.atMs ?? 0) - STALE_MS;
+  const untilMs = later?.send.atMs ?? 0;
+  return history.all('disturbed').filter((it) => it.atMs > fromMs && it.askedMs < untilMs);
+}
+
+function listFaults(history: History, duringMs: number): FaultName[] {
+  return history
+    .all('disturbed')
+    .filter(({ askedMs, atMs }) => askedMs <= duringMs && duringMs < atMs + STALE_MS)
+    .flatMap(({ what }) => (what in faults ? (what as FaultName) : []));
+}

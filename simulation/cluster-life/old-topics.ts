@@ -1,0 +1,46 @@
+/** Lets the first messages of all topics expire. A new group begins differently in such a topic. */
+import * as admin from '../../admin/mod.ts';
+import { Producer } from '../../client/mod.ts';
+import { brokerRequests } from '../../protocol/mod.ts';
+import { RemotingClient } from '../../remoting/mod.ts';
+import { Violation } from '../life/violation.ts';
+import type { World } from './world.ts';
+
+const FILLER = { topic: 'filler', body: '.'.repeat(1000) };
+/** More than a log file holds. */
+const FILLERS = 150;
+const EXPIRY_MS = 120_000;
+
+/** The history does not know these messages, so the checker complains if one of them comes. */
+export async function expireFirstMessages(
+  world: Pick<World, 'administrator' | 'plan' | 'until'>,
+): Promise<void> {
+  const { connection } = world.administrator;
+  const { nameServers, runtime } = connection;
+  const topics = world.plan.topics.filter(({ type }) => type === 'NORMAL' || type === 'FIFO');
+  await using producer = Producer.start(runtime, { nameServers });
+  await using remoting = new RemotingClient(runtime);
+  await admin.createTopic(connection, FILLER.topic, { readQueues: 1, writeQueues: 1 });
+  for (const { name: topic, type } of topics) {
+    const message = { topic, body: 'expired', messageGroup: type === 'FIFO' ? 'old' : undefined };
+    for (const queue of await producer.queues(topic)) await producer.send(message, { queue });
+  }
+  for (const queue of await producer.queues(FILLER.topic)) {
+    for (let count = 0; count < FILLERS; count++) await producer.send(FILLER, { queue });
+  }
+
+  const keepFor = (hours: number) =>
+    Array.fromAsync(admin.changeBrokerSettings(connection, { fileReservedTime: `${hours}` }, {}));
+  const haveExpired = async (): Promise<boolean> => {
+    const { code } = brokerRequests.DELETE_EXPIRED_COMMITLOG;
+    for (const { address } of await admin.requireBrokers(connection, {})) {
+      await remoting.call(address, { code });
+    }
+    const queues = await Promise.all(topics.map(({ name }) => connection.admin.topicStatus(name)));
+    return queues.flat().every(({ offsetMin }) => offsetMin > 0);
+  };
+  await keepFor(0);
+  await world.until(haveExpired, EXPIRY_MS);
+  if (!(await haveExpired())) throw new Violation('old messages do not expire');
+  await keepFor(72);
+}

@@ -3,6 +3,7 @@
  * reports success, and writes what it asked and what it was told.
  */
 import * as admin from '../../admin/mod.ts';
+import { Failure, type FailureName } from '../../protocol/mod.ts';
 import { signing } from '../../remoting/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
 import { addressesOf, type RunningCluster } from '../../test/cluster/running-cluster.ts';
@@ -106,7 +107,7 @@ export class Administrator {
     return this.#change({ kind: 'group', name }, ABSENT, async () => {
       const preview = await admin
         .previewGroupDeletion(this.connection, name, { clean: true })
-        .catch(unless('NotFound'));
+        .catch(unless('GroupNotFound'));
       if (preview !== undefined) await admin.applyGroupDeletion(this.connection, preview);
     });
   }
@@ -178,10 +179,11 @@ export class Administrator {
   }
 }
 
-/** For `catch`: ignores one kind of `AdminError`. */
-export function unless(code: admin.AdminErrorCode): (error: unknown) => undefined {
+/** For `catch`: ignores one kind of `AdminError` or `Failure`. */
+export function unless(code: admin.AdminErrorCode | FailureName): (error: unknown) => undefined {
   return (error) => {
     if (error instanceof admin.AdminError && error.code === code) return undefined;
+    if (error instanceof Failure && error.name === code) return undefined;
     throw error;
   };
 }

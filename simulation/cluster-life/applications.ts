@@ -22,7 +22,7 @@ const PAUSE_MS = 400;
 const KEYS = 3;
 const DELAY_MS_MAX = 8000;
 /** Longer than the first retry of a message that holds up an ordered queue. */
-const WITHIN_MS = 30_000;
+const WITHIN_MS = 40_000;
 
 export class Applications {
   readonly groups: RunningGroup[] = [];
@@ -51,6 +51,7 @@ export class Applications {
     const { isOnceIn, start }: ProducerKind = producerKinds[kind];
     const { credentials = this.#access.credentials } = own;
     const client = await start({ ...this.#access, credentials }, topic.name);
+    const isOnce = isOnceIn === 'all' || (isOnceIn === 'idempotent' && topic.isIdempotent);
     const plan = {
       name: `${kind}#${this.#count++}`,
       topic: topic.name,
@@ -58,7 +59,8 @@ export class Applications {
       tags: TAGS,
       keys: topic.type === 'FIFO' ? KEYS : undefined,
       delayMsMax: topic.type === 'DELAY' ? DELAY_MS_MAX : undefined,
-      isOnce: isOnceIn === 'all' || (isOnceIn === 'idempotent' && topic.isIdempotent),
+      // A broker that ends while it delivers delayed messages may repeat them.
+      isOnce: isOnce && topic.type !== 'DELAY',
       ...own,
     };
     return new Sending(this.#access.runtime, client, plan, this.#write);

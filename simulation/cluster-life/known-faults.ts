@@ -19,6 +19,8 @@ interface KnownFault {
 const SKIPS: readonly Rule[] = ['lost', 'lag too low', 'healthy but stuck'];
 /** For so long after a fault, a name server or a client may lack a broker group. */
 const STALE_MS = 65_000;
+/** The faults after which a name server may list no broker of a group. */
+const HIDE_GROUPS = /name server|killed|stopped|cut off from (?:all|the other)|rolling/;
 const LAYOUT_CHANGES: readonly ChangeName[] = [
   'more queues',
   'fewer queues',
@@ -39,17 +41,24 @@ const table = {
     rules: SKIPS,
     explains: forEachMessage(
       (message, { first }, history) =>
-        first.from === 'last' && !hadReadThere(history, first.group, message),
+        first.from === 'last' && !hadReadThere(history, first, message, message.send.atMs),
     ),
   },
 
   'lag leaves out a broker group that the group has not asked yet': {
     seed: 0,
     rules: ['lag too low'],
-    explains: ({ answer, messages, subscription }, history) =>
-      messages.some(
-        (it) => !hadReadThere(history, subscription?.first.group ?? '', it, answer?.askedMs),
-      ),
+    explains: (violation, history) =>
+      forEachMessage(
+        (message, { first }) => !hadReadThere(history, first, message, violation.answer?.askedMs),
+      )(violation, history),
+  },
+
+  'reports leave out a broker group that a name server lacks': {
+    seed: 27,
+    rules: ['lag too low'],
+    explains: ({ answer }, history) =>
+      listFaults(history, answer?.askedMs ?? 0).some((name) => HIDE_GROUPS.test(name)),
   },
 
   'running consumers skip messages of a topic that was made again': {
@@ -118,7 +127,8 @@ const table = {
     seed: 0,
     rules: ['disordered'],
     explains: ({ messages }, history) =>
-      areInTwoQueues(messages) && listBetween(history, messages).some(({ what }) => what in faults),
+      areInTwoQueues(messages) &&
+      listBetween(history, messages).some(({ what }) => what in faults && HIDE_GROUPS.test(what)),
   },
 
   'a member with an older filter passes what a newer member wants': {
@@ -177,11 +187,16 @@ function areInTwoQueues(messages: readonly Message[]): boolean {
   return one.brokerGroup !== other.brokerGroup || one.queueId !== other.queueId;
 }
 
-/** Whether the group had got any message from the broker group of this one, by default before it. */
-function hadReadThere(history: History, group: string, message: Message, untilMs?: number) {
+/** Whether the group had got any message from the broker group of this one. */
+function hadReadThere(
+  history: History,
+  { group, askedMs = 0 }: EventOf<'subscribed'>,
+  message: Message,
+  untilMs = 0,
+): boolean {
   const there = placeOf(message)?.brokerGroup;
   const isEarlier = (it: EventOf<'delivered'>): boolean =>
-    it.group === group && it.atMs < (untilMs ?? message.send.atMs);
+    it.group === group && askedMs <= it.atMs && it.atMs < untilMs;
   return history.messages
     .values()
     .some((it) => it.deliveries.some(isEarlier) && placeOf(it)?.brokerGroup === there);

@@ -15,6 +15,8 @@ export interface ReceivingPlan extends Membership {
 
 const SLOW = { oneIn: 25, msMax: 3000 };
 const FAILS_ONE_IN = 25;
+/** A failure holds up an ordered queue, which needs time to catch up. */
+const BETWEEN_ORDERED_FAILURES_MS = 40_000;
 
 /**
  * Resolves when the member has started. Closing it writes that it has left, so a run that wants its
@@ -28,11 +30,18 @@ export async function startReceiving(
   const { clock, random } = access.runtime;
   const { group, member, topic, from, tags, isOrdered, withinMs, isMoody } = plan;
   const failed = new Set<string>();
+  let mayFailFromMs = 0;
+  const fails = (id: string): boolean => {
+    if (!isMoody || failed.has(id) || clock.wallMs() < mayFailFromMs) return false;
+    if (random.below(FAILS_ONE_IN) > 0) return false;
+    failed.add(id);
+    if (isOrdered) mayFailFromMs = clock.wallMs() + BETWEEN_ORDERED_FAILURES_MS;
+    return true;
+  };
   const handle: Handler = async (body, place) => {
     const [id = ''] = body.split(' ', 1);
     if (isMoody && random.below(SLOW.oneIn) === 0) await sleep(clock, random.below(SLOW.msMax));
-    const hasFailed = isMoody && !failed.has(id) && random.below(FAILS_ONE_IN) === 0;
-    if (hasFailed) failed.add(id);
+    const hasFailed = fails(id);
     write({ type: 'delivered', id, group, member, place, ...(hasFailed && { hasFailed }) });
     return !hasFailed;
   };

@@ -121,7 +121,7 @@ export interface Disturbed {
   readonly isHarmless?: boolean | undefined;
   /** The guarantees allow it to lose what was acknowledged from this time until the event. */
   readonly losesFromMs?: number | undefined;
-  /** It has removed messages that all groups had read. A later group need not get any older one. */
+  /** From now on, messages go once they are read. A later group is owed none from before its start. */
   readonly removesRead?: boolean | undefined;
 }
 

@@ -107,8 +107,10 @@ export class History {
     const { first, members } = subscription;
     const gone = new Set(this.all('left').map(({ member }) => member));
     const staying = members.filter(({ member }) => !gone.has(member));
-    const removal = this.all('disturbed').findLast((it) => it.removesRead && it.atMs <= first.atMs);
-    const beginMs = first.from === 'last' ? first.atMs : (removal?.atMs ?? -Infinity);
+    const isAfterRemoval = this.all('disturbed').some(
+      (it) => it.removesRead && it.atMs < first.atMs,
+    );
+    const beginMs = first.from === 'last' || isAfterRemoval ? first.atMs : -Infinity;
     const isOwed = (message: Message): message is AcknowledgedMessage => {
       const { send, acknowledged, refused } = message;
       if (send.topic !== first.topic || acknowledged === undefined) return false;

@@ -1,0 +1,13 @@
+import { expect, test } from 'vitest';
+import { seeds } from '../seeds.ts';
+import { liveClusterLife } from './life.ts';
+import { judge, replayOf } from './verdict.ts';
+
+test.each(seeds({ quick: 1, gate: 8, release: 120, search: 2000 }))(
+  'seed %i: a whole cluster keeps its guarantees, except for the known faults',
+  async (seed) => {
+    const life = await liveClusterLife(seed);
+    expect(judge(life).findings, replayOf(seed)).toEqual([]);
+    expect(life.history.debts.length).toBeGreaterThan(50);
+  },
+);

@@ -1,0 +1,2 @@
+/** Seeds whose lives have found a fault that is mended now. Add each new finding of a search. */
+export const savedSeeds: Readonly<Record<number, string>> = {};

@@ -1,0 +1,115 @@
+import { expect, test } from 'vitest';
+import { check, RECOVERY_MS, type Rule, STUCK_MS } from './checker.ts';
+import type * as events from './events.ts';
+
+/** A number lets so many milliseconds pass. Each happening takes one. */
+type Story = readonly (events.Happening | number)[];
+
+const at = (offset: number, brokerGroup = 'a') => ({ brokerGroup, queueId: 0, offset });
+const send = (id: string, more: Partial<events.Send> = {}): events.Send => {
+  return { type: 'send', id, client: 'shop', topic: 'orders', ...more };
+};
+const stored = (id: string, more: Partial<events.Send> = {}, place?: events.Place): Story => [
+  send(id, more),
+  { type: 'acknowledged', id, place },
+];
+const got = (id: string, more: Partial<events.Delivered> = {}): events.Delivered => {
+  return { type: 'delivered', id, group: 'billing', ...more };
+};
+const joins = (more: Partial<events.Subscribed> = {}): events.Subscribed => {
+  return { type: 'subscribed', group: 'billing', member: 'one', topic: 'orders', from: 'first', ...more };
+};
+const changes = (state: string, askedMs: number, isDone = true): events.Changed => {
+  return { type: 'changed', kind: 'topic', name: 'orders', state, askedMs, isDone };
+};
+const sees = (state: string, askedMs: number): events.Seen => {
+  return { type: 'seen', kind: 'topic', name: 'orders', where: 'a', state, askedMs };
+};
+const reports = (askedMs: number, more: Partial<events.Reported>): events.Reported => {
+  return { type: 'reported', group: 'billing', askedMs, ...more };
+};
+const fault = (more: Partial<events.Disturbed> = {}): events.Disturbed => {
+  return { type: 'disturbed', what: 'a fault', askedMs: 0, ...more };
+};
+const k = { key: "k" };
+const paid = { tag: "paid" };
+const ordered = joins({ isOrdered: true });
+const prompt = joins({ withinMs: 1000 });
+
+const broken: [Rule, string, Story][] = [
+  ['lost', 'never delivered', [joins(), ...stored('x')]],
+  ['lost', 'only failed', [joins(), ...stored('x'), got('x', { hasFailed: true })]],
+  ['lost', 'sent after a start at the end', [joins({ from: 'last' }), ...stored('x')]],
+  ['lost', 'sent after a deletion', [joins(), changes('absent', 0), ...stored('x')]],
+  ['lost', 'before what may be lost', [joins(), ...stored('x'), fault({ losesFromMs: 3 })]],
+  [
+    'lost',
+    'wanted by the newer member',
+    [joins({ tags: ['placed'] }), joins({ member: 'two' }), ...stored('x', paid)],
+  ],
+  ['late', 'without a fault', [prompt, ...stored('x'), 1000, got('x')]],
+  ['late', 'long after a fault', [prompt, ...stored('x'), fault(), RECOVERY_MS, 1000, got('x')]],
+  ['late', 'in a harmless fault', [prompt, ...stored('x'), 1000, fault({ isHarmless: true }), got('x')]],
+  ['early', 'before it is due', [joins(), ...stored('x', { dueMs: 100 }), got('x')]],
+  ['disordered', 'one key', [ordered, ...stored('x', k), ...stored('y', k), got('y'), got('x')]],
+  [
+    'twice',
+    'in two broker groups',
+    [joins(), ...stored('x', { isOnce: true }, at(0)), got('x', { place: at(0, 'b') })],
+  ],
+  ['replaced', 'one place', [...stored('x', {}, at(0)), ...stored('y', {}, at(0))]],
+  ['unwanted', 'never sent', [joins(), got('x')]],
+  [
+    'unwanted',
+    'called not stored',
+    [joins(), send('x'), { type: 'refused', id: 'x', isNotStored: true }, got('x')],
+  ],
+  ['unwanted', 'with another tag', [joins({ tags: ['placed'] }), ...stored('x', paid), got('x')]],
+  ['stranger served', 'acknowledged', stored('x', { isForbidden: true })],
+  ['too old', 'before the start', [...stored('x'), joins({ from: 'last', askedMs: 2 }), got('x')]],
+  ['undeleted', 'to a new group', [...stored('x'), changes('absent', 2), joins(), got('x')]],
+  ['change missed', 'at one broker group', [changes('4 queues', 0), sees('2 queues', 1)]],
+  ['lag too low', 'one waits', [joins(), ...stored('x'), reports(3, { lag: 0 }), got('x')]],
+  [
+    'healthy but stuck',
+    'one waits long',
+    [joins(), ...stored('x'), STUCK_MS, reports(STUCK_MS + 3, { isHealthy: true }), got('x')],
+  ],
+];
+
+const allowed: [string, Story][] = [
+  ['a repeated delivery', [ordered, ...stored('x', k), ...stored('y', k), got('x'), got('y'), got('x')]],
+  ['a send without an answer that comes', [joins(), send('x'), got('x')]],
+  ['a refused send that does not come', [joins(), send('x'), { type: 'refused', id: 'x' }]],
+  ['an old message that a new group lacks', [...stored('x'), joins({ from: 'last' })]],
+  ['a message of a deleted topic', [joins(), ...stored('x'), changes('absent', 3, false)]],
+  ['a loss that the guarantees allow', [joins(), ...stored('x'), fault({ losesFromMs: 2 })]],
+  ['a group without members', [joins(), { type: 'left', member: 'one' }, ...stored('x')]],
+  ['a message that nobody wants', [joins({ tags: ['placed'] }), ...stored('x', paid)]],
+  ['a wait after a fault', [prompt, ...stored('x'), fault(), RECOVERY_MS, got('x')]],
+  ['two keys in any order', [ordered, ...stored('x', k), ...stored('y', { key: 'l' }), got('y'), got('x')]],
+  [
+    'sends at one time in any order',
+    [ordered, send('x', k), ...stored('y', k), { type: 'acknowledged', id: 'x' }, got('y'), got('x')],
+  ],
+  ['any state after a failed change', [changes('4 queues', 0, false), sees('2 queues', 1)]],
+  ['a lag that is too high', [joins(), ...stored('x'), reports(3, { lag: 2 }), got('x')]],
+];
+
+function rulesBrokenBy(story: Story): Rule[] {
+  let nowMs = 0;
+  const timed = story.flatMap((part) => {
+    if (typeof part !== 'number') return { ...part, atMs: nowMs++ };
+    nowMs += part;
+    return [];
+  });
+  return check(timed).map(({ rule }) => rule);
+}
+
+test.each(broken)('%s: %s', (rule, _, story) => {
+  expect(rulesBrokenBy(story)).toEqual([rule]);
+});
+
+test.each(allowed)('allowed: %s', (_, story) => {
+  expect(rulesBrokenBy(story)).toEqual([]);
+});

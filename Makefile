@@ -6,7 +6,7 @@ STAMP := node_modules/.current
 PAGE := dist/dashboard/index.html
 
 .DEFAULT_GOAL := help
-.PHONY: help install install-s3 install-network install-clients install-kubernetes install-gitops install-release up down test coverage test-release search test-packages test-java test-browser compare fuzz lives fleet chaos soak power-cuts test-kubernetes campaign check bench bench-smoke image release
+.PHONY: help install install-s3 install-network install-clients install-kubernetes install-gitops install-release up down test coverage test-release search test-packages test-java test-browser compare fuzz lives cluster-lives fleet chaos soak power-cuts test-kubernetes campaign check bench bench-smoke image release
 
 help: ## this text
 	@sed -n 's/^\([a-z-]*\):.*## /  make \1 — /p' $(MAKEFILE_LIST)
@@ -91,6 +91,9 @@ fuzz: $(STAMP) ## every parser, guided by coverage (about three hours; ARGS='--s
 
 lives: $(STAMP) ## simulated broker groups with all features and faults (ARGS='--mode dledger --seeds 1-5000')
 	@npm run -s lives -- $(ARGS)
+
+cluster-lives: $(STAMP) ## simulated whole clusters with real clients, faults and changes (ARGS='--seeds 1-500')
+	@npm run -s cluster-lives -- $(ARGS)
 
 fleet: $(STAMP) ## a simulated cluster of 100 broker groups under faults (ARGS='--groups 1000')
 	@npm run -s fleet -- $(ARGS)

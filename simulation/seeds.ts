@@ -25,3 +25,15 @@ export function slices(counts: ByForm<number>, size: number): [string, number[]]
 export function replay(seed: number): string {
   return `replay: GANTRY_FORM=${form} SEED=${seed} SEEDS=1 npm run test:simulation`;
 }
+
+/** Reads a list such as `7,20-29`. */
+export function parseSeeds(list: string): number[] {
+  return list.split(',').flatMap(parseRange);
+}
+
+function parseRange(range: string): number[] {
+  const [, first, last = first] = /^([1-9]\d*)(?:-(\d+))?$/.exec(range) ?? [];
+  const length = Number(last) - Number(first) + 1;
+  if (length >= 1 && length <= 1e6) return Array.from({ length }, (_, at) => Number(first) + at);
+  throw new Error(`Cannot use --seeds ${range}: expected up to a million seeds, such as 1-100`);
+}

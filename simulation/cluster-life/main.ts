@@ -33,4 +33,6 @@ for (const [name, seeds] of seedsByFault) {
 }
 const { system, user } = process.cpuUsage();
 const cpu = `${((system + user) / 1e6 / Math.max(1, totals.lives)).toFixed(1)} s of CPU a life`;
-console.log(`${totals.lives} lives, ${totals.messages} messages, ${totals.findings} findings, ${cpu}`);
+console.log(
+  `${totals.lives} lives, ${totals.messages} messages, ${totals.findings} findings, ${cpu}`,
+);

@@ -76,8 +76,7 @@ const defects: Record<string, Defect> = {
   'a client commits what its handlers have not finished': {
     found: /^(?:lost|lag too low)/,
     seed: 1,
-    plant: () =>
-      replace(Progress.prototype, 'begin', (real) => (_offsets, next) => real([], next)),
+    plant: () => replace(Progress.prototype, 'begin', (real) => (_offsets, next) => real([], next)),
   },
 
   'a client drops a message whose handler has failed': {
@@ -106,10 +105,12 @@ const defects: Record<string, Defect> = {
 
 test.each(Object.entries(defects))('a life finds: %s', async (name, { found, seed, plant }) => {
   const findings: string[] = [];
+  let last = seed;
   for (let next = seed; next < seed + ATTEMPTS && findings.length === 0; next++) {
     using _ = plant();
     findings.push(...judge(await liveClusterLife(next)).findings.filter((it) => found.test(it)));
-    if (findings.length > 0 && next !== seed) console.log(`Seed ${next} finds: ${name}`);
+    last = next;
   }
   expect(findings).not.toEqual([]);
+  if (last !== seed) console.log(`Seed ${last} finds: ${name}`);
 });

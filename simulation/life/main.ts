@@ -1,5 +1,6 @@
 /** `make lives`: many lives in one process, or one with its log. It ends with 1 after a violation. */
 import { parseArgs } from 'node:util';
+import { parseSeeds } from '../seeds.ts';
 import { loadCheckout } from './checkout.ts';
 import { Coverage } from './coverage.ts';
 import { featureNames } from './features.ts';
@@ -95,7 +96,7 @@ async function readArguments() {
   return {
     modes,
     seconds,
-    seeds: (values.seeds ?? '1-100').split(',').flatMap(parseRange),
+    seeds: parseSeeds(values.seeds ?? '1-100'),
     faults: requireKnown('fault', values.fault, common),
     isBrief: values.brief ?? values.log ?? false,
     options: {
@@ -118,11 +119,4 @@ function requireKnown<T extends string>(
   const unknown = given?.find((name) => !known.includes(name as T));
   if (unknown === undefined) return given as T[] | undefined;
   throw new Error(`Cannot use --${option} "${unknown}": expected one of\n  ${known.join('\n  ')}`);
-}
-
-function parseRange(range: string): number[] {
-  const [, first, last = first] = /^([1-9]\d*)(?:-(\d+))?$/.exec(range) ?? [];
-  const length = Number(last) - Number(first) + 1;
-  if (length >= 1 && length <= 1e6) return Array.from({ length }, (_, at) => Number(first) + at);
-  throw new Error(`Cannot use --seeds ${range}: expected up to a million seeds, such as 1-100`);
 }

@@ -17,7 +17,14 @@ const got = (id: string, more: Partial<events.Delivered> = {}): events.Delivered
   return { type: 'delivered', id, group: 'billing', ...more };
 };
 const joins = (more: Partial<events.Subscribed> = {}): events.Subscribed => {
-  return { type: 'subscribed', group: 'billing', member: 'one', topic: 'orders', from: 'first', ...more };
+  return {
+    type: 'subscribed',
+    group: 'billing',
+    member: 'one',
+    topic: 'orders',
+    from: 'first',
+    ...more,
+  };
 };
 const changes = (state: string, askedMs: number, isDone = true): events.Changed => {
   return { type: 'changed', kind: 'topic', name: 'orders', state, askedMs, isDone };
@@ -31,8 +38,8 @@ const reports = (askedMs: number, more: Partial<events.Reported>): events.Report
 const fault = (more: Partial<events.Disturbed> = {}): events.Disturbed => {
   return { type: 'disturbed', what: 'a fault', askedMs: 0, ...more };
 };
-const k = { key: "k" };
-const paid = { tag: "paid" };
+const k = { key: 'k' };
+const paid = { tag: 'paid' };
 const ordered = joins({ isOrdered: true });
 const prompt = joins({ withinMs: 1000 });
 
@@ -49,7 +56,11 @@ const broken: [Rule, string, Story][] = [
   ],
   ['late', 'without a fault', [prompt, ...stored('x'), 1000, got('x')]],
   ['late', 'long after a fault', [prompt, ...stored('x'), fault(), RECOVERY_MS, 1000, got('x')]],
-  ['late', 'in a harmless fault', [prompt, ...stored('x'), 1000, fault({ isHarmless: true }), got('x')]],
+  [
+    'late',
+    'in a harmless fault',
+    [prompt, ...stored('x'), 1000, fault({ isHarmless: true }), got('x')],
+  ],
   ['early', 'before it is due', [joins(), ...stored('x', { dueMs: 100 }), got('x')]],
   ['disordered', 'one key', [ordered, ...stored('x', k), ...stored('y', k), got('y'), got('x')]],
   [
@@ -78,7 +89,10 @@ const broken: [Rule, string, Story][] = [
 ];
 
 const allowed: [string, Story][] = [
-  ['a repeated delivery', [ordered, ...stored('x', k), ...stored('y', k), got('x'), got('y'), got('x')]],
+  [
+    'a repeated delivery',
+    [ordered, ...stored('x', k), ...stored('y', k), got('x'), got('y'), got('x')],
+  ],
   ['a send without an answer that comes', [joins(), send('x'), got('x')]],
   ['a refused send that does not come', [joins(), send('x'), { type: 'refused', id: 'x' }]],
   ['an old message that a new group lacks', [...stored('x'), joins({ from: 'last' })]],
@@ -87,10 +101,20 @@ const allowed: [string, Story][] = [
   ['a group without members', [joins(), { type: 'left', member: 'one' }, ...stored('x')]],
   ['a message that nobody wants', [joins({ tags: ['placed'] }), ...stored('x', paid)]],
   ['a wait after a fault', [prompt, ...stored('x'), fault(), RECOVERY_MS, got('x')]],
-  ['two keys in any order', [ordered, ...stored('x', k), ...stored('y', { key: 'l' }), got('y'), got('x')]],
+  [
+    'two keys in any order',
+    [ordered, ...stored('x', k), ...stored('y', { key: 'l' }), got('y'), got('x')],
+  ],
   [
     'sends at one time in any order',
-    [ordered, send('x', k), ...stored('y', k), { type: 'acknowledged', id: 'x' }, got('y'), got('x')],
+    [
+      ordered,
+      send('x', k),
+      ...stored('y', k),
+      { type: 'acknowledged', id: 'x' },
+      got('y'),
+      got('x'),
+    ],
   ],
   ['any state after a failed change', [changes('4 queues', 0, false), sees('2 queues', 1)]],
   ['a lag that is too high', [joins(), ...stored('x'), reports(3, { lag: 2 }), got('x')]],

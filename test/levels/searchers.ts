@@ -62,6 +62,15 @@ export function listSearchers(files: readonly TestFile[], seed: number) {
       problem: /^(--.*?--seeds \d+): .*/gm,
       replay: ([, options]) => `make lives ARGS='${options} --log'`,
     },
+    'cluster-lives': {
+      share: 8,
+      secondsMax: 600,
+      keepsTime: true,
+      command: ({ seed: first, seconds }) =>
+        `npm run -s cluster-lives -- --seeds ${first}-${first + SEEDS_APART - 1} --seconds ${seconds}`,
+      problem: /^(--seeds \d+): .*/gm,
+      replay: ([, options]) => `make cluster-lives ARGS='${options} --log'`,
+    },
     fuzz: {
       share: 3,
       secondsMax: 120,

@@ -265,6 +265,12 @@ export abstract class Channel extends Outbox implements PausedInput {
     this.connection.destroy();
   }
 
+  /** Destroys the connection, and rejects its calls with `reason`. */
+  abandon(reason: Error): void {
+    this.#calls.failAll(reason);
+    this.destroy();
+  }
+
   /** Switches output to `connection`, which is TLS on top of the previous connection. */
   moveTo(connection: Connection): void {
     this.connection = connection;

@@ -32,6 +32,8 @@ interface Queued {
 
 export class ClientConnection extends BudgetedChannel {
   readonly credentials: Credentials | undefined;
+  /** For `SilenceWatch`: its ticks since the last input. */
+  silentTicks = 0;
   readonly #owner: ClientConnectionOwner;
   readonly #queue: Queued[] = [];
 
@@ -49,6 +51,11 @@ export class ClientConnection extends BudgetedChannel {
   /** Resolves when all currently queued commands have left the queue. Undefined if none is queued. */
   get queueEnd(): Promise<void> | undefined {
     return this.#queue.at(-1)?.left.promise;
+  }
+
+  /** Whether a call is open, and its answer would be read now. */
+  get awaitsInput(): boolean {
+    return this.hasCalls && !this.waitsForMemory && !this.isPutOff;
   }
 
   override send(command: Command): void {
@@ -77,6 +84,11 @@ export class ClientConnection extends BudgetedChannel {
   protected override emptied(): void {
     super.emptied();
     if (this.#queue.length > 0) this.#dequeue(this.outputBytesMax);
+  }
+
+  protected override onRead(bytes: number): void {
+    this.silentTicks = 0;
+    super.onRead(bytes);
   }
 
   protected override onFrame(buffer: Buffer, start: number, end: number): void {

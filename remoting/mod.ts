@@ -35,6 +35,7 @@ export {
 } from './limits/limits.ts';
 export { type NoteRefusal, overloadOf, refusalMetrics, refusalsOf } from './limits/refusals.ts';
 export { SharedLimits } from './limits/shared-limits.ts';
+export { probeOf, SilenceWatch } from './limits/silence-watch.ts';
 export { TurnCache } from './limits/turn-cache.ts';
 export { TurnQueue } from './limits/turn-queue.ts';
 export { heldBytesOf, WaitingBodies } from './limits/waiting-bodies.ts';

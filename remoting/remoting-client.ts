@@ -21,6 +21,7 @@ import { CHANNEL_LIMITS, type ChannelLimits } from './channel.ts';
 import { ClientConnection, type ClientConnectionOwner } from './client-connection.ts';
 import type { Outgoing } from './command-to-send.ts';
 import type { SharedLimits } from './limits/shared-limits.ts';
+import type { SilenceWatch } from './limits/silence-watch.ts';
 import { RemoteRefusal } from './remote-refusal.ts';
 import { credentialsOf, overTls } from './secured-runtime.ts';
 import type { ClientTls } from './tls-client.ts';
@@ -58,6 +59,8 @@ export interface CallOptions {
   readonly signal?: AbortSignal | undefined;
   /** Called when a connection takes the request. A call that fails before that has had no effect. */
   readonly onSent?: (() => void) | undefined;
+  /** For long polls. It ends the call before its timeout if the server goes silent. */
+  readonly silenceWatch?: SilenceWatch | undefined;
 }
 
 export interface TypedRequest<Q> extends CallOptions, Pick<Outgoing, 'isUrgent'> {
@@ -117,7 +120,7 @@ export class RemotingClient implements AsyncDisposable {
   async call(
     address: string | Address,
     request: Outgoing,
-    { timeoutMs = this.#options.callTimeoutMs, signal, onSent }: CallOptions = {},
+    { timeoutMs = this.#options.callTimeoutMs, signal, onSent, silenceWatch }: CallOptions = {},
   ): Promise<Command> {
     const startMs = this.#runtime.clock.monotonicMs();
     const connection = await this.#connect(
@@ -126,6 +129,7 @@ export class RemotingClient implements AsyncDisposable {
     );
     const leftMs = timeoutMs - (this.#runtime.clock.monotonicMs() - startMs);
     onSent?.();
+    silenceWatch?.add(connection);
     const answer = connection.call(request, Math.max(1, leftMs), signal);
     if (request.code === UNREGISTER_CLIENT.code) this.#newestHeartbeats.delete(connection);
     if (request.code !== HEART_BEAT.code) return answer;

@@ -145,6 +145,7 @@ export class Consumer extends BaseConsumer {
     const isLocked = ordered === true && this.#ownOffsets === undefined;
     return new QueueConsumer({
       session: member.session,
+      silenceWatch: member.silenceWatch,
       group: member.group,
       queue,
       subscription,

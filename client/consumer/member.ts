@@ -15,6 +15,7 @@ import {
   isStandbyRefusal,
   RemoteRefusal,
   type Reply,
+  SilenceWatch,
   type TypedRequest,
   type TypedRow,
 } from '../../remoting/mod.ts';
@@ -61,6 +62,7 @@ export class Member {
   readonly group: string;
   readonly subscriptions: readonly Subscription[];
   readonly handling: Handling;
+  readonly silenceWatch: SilenceWatch;
   readonly #options: MemberOptions;
   readonly #kind: MemberKind;
   readonly #startTimestamp: number;
@@ -92,6 +94,7 @@ export class Member {
           ? this.#runningInfo()
           : (kind.onNotice?.(command) ?? false),
     });
+    this.silenceWatch = new SilenceWatch(runtime.clock, group, options.requestTimeoutMs);
     this.handling = new Handling(runtime, options, this.session.tracing);
   }
 

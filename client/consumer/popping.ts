@@ -6,7 +6,7 @@
  * runs.
  */
 import { Failure } from '../../protocol/mod.ts';
-import { RemoteRefusal } from '../../remoting/mod.ts';
+import { type CallOptions, RemoteRefusal } from '../../remoting/mod.ts';
 import { type Clock, SampledWarning, sleep, type Timer } from '../../runtime/mod.ts';
 import type { ReceivedMessage } from '../messages/message.ts';
 import { subscribeQueues } from '../session/route.ts';
@@ -57,7 +57,7 @@ export interface PopCall {
     readonly attemptId: string;
     readonly bname: string;
   };
-  readonly limits: { readonly timeoutMs: number; readonly signal: AbortSignal };
+  readonly limits: CallOptions;
 }
 
 export interface PopKind {
@@ -228,7 +228,11 @@ export class Popping {
         attemptId,
         bname: place.brokerName,
       },
-      limits: { timeoutMs: PULL_TIMEOUT_MS, signal: end.signal },
+      limits: {
+        timeoutMs: PULL_TIMEOUT_MS,
+        signal: end.signal,
+        silenceWatch: this.#member.silenceWatch,
+      },
     };
   }
 

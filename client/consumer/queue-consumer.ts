@@ -18,7 +18,7 @@ import {
   PULL_FLAG,
   responseCodes,
 } from '../../protocol/mod.ts';
-import { RemoteRefusal, type Reply } from '../../remoting/mod.ts';
+import { RemoteRefusal, type Reply, type SilenceWatch } from '../../remoting/mod.ts';
 import { AssertionError, sleep } from '../../runtime/mod.ts';
 import { type MessageQueue, type ReceivedMessage, showQueue } from '../messages/message.ts';
 import { decodeMessages } from '../messages/message-decoding.ts';
@@ -61,6 +61,7 @@ export interface OffsetStore {
 
 export interface QueueConsumerParts {
   readonly session: Session;
+  readonly silenceWatch: SilenceWatch;
   readonly group: string;
   readonly queue: MessageQueue;
   readonly subscription: Subscription;
@@ -254,6 +255,7 @@ export class QueueConsumer {
       // Send a large pull at once, so that the broker works on it while handlers serve other queues.
       isUrgent: isLarge,
       timeoutMs: PULL_TIMEOUT_MS,
+      silenceWatch: this.#parts.silenceWatch,
       signal: this.#hold.signal,
     });
   }

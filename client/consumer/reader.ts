@@ -15,6 +15,7 @@ import {
   responseCodes,
   TOOLS_GROUP,
 } from '../../protocol/mod.ts';
+import { SilenceWatch } from '../../remoting/mod.ts';
 import { AssertionError, type Runtime, sleep, type Timer } from '../../runtime/mod.ts';
 import { type MessageQueue, type ReceivedMessage, showQueue } from '../messages/message.ts';
 import { decodeMessages } from '../messages/message-decoding.ts';
@@ -69,6 +70,7 @@ export interface ReaderOptions extends ReaderStartOptions {
 /** Reads a topic without a group, and stores no offsets. It is also an async iterable. */
 export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
   readonly #session: Session;
+  readonly #silenceWatch: SilenceWatch;
   readonly #options: ReaderStartOptions;
   readonly #subscription: Subscription;
   readonly #filterWarning: FilterWarning;
@@ -85,6 +87,7 @@ export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
     this.#filterWarning = new FilterWarning(runtime, this.#subscription);
     this.#inbox = new Inbox(runtime.clock);
     this.#session = new Session(runtime, options);
+    this.#silenceWatch = new SilenceWatch(runtime.clock, TOOLS_GROUP, options.requestTimeoutMs);
   }
 
   /**
@@ -197,6 +200,7 @@ export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
       outcomes: [PULL_NOT_FOUND, PULL_RETRY_IMMEDIATELY, PULL_OFFSET_MOVED],
       what: `read "${queue.topic}"`,
       timeoutMs: PULL_TIMEOUT_MS,
+      silenceWatch: this.#silenceWatch,
       signal,
     });
     const { minOffset, offsetDelta = 0 } = reply.header;

@@ -364,6 +364,7 @@ async function closeParts({
     cluster.remoting.close(),
     cluster.perMessage.close(),
     cluster.ofUsers.close(),
+    cluster.outages.close(),
     metricRelay?.close(),
   ]);
 }

@@ -17,7 +17,7 @@ const WAIT_MS = 500;
 
 export class Cache<T> {
   readonly #clock: Clock;
-  readonly #refreshMs: number;
+  readonly #refreshMsOf: (value: T) => number;
   readonly #load: (name: string, previous: T | undefined) => Promise<T>;
   readonly #entries = new Map<string, { readonly value: T; readonly loadedMs: number }>();
   readonly #loading = new Map<string, Promise<T>>();
@@ -25,11 +25,11 @@ export class Cache<T> {
   /** `load` throws a `StatusError` if the item does not exist. The old value is then dropped. */
   constructor(
     clock: Clock,
-    refreshMs: number,
+    refreshMs: number | ((value: T) => number),
     load: (name: string, previous: T | undefined) => Promise<T>,
   ) {
     this.#clock = clock;
-    this.#refreshMs = refreshMs;
+    this.#refreshMsOf = typeof refreshMs === 'number' ? () => refreshMs : refreshMs;
     this.#load = load;
   }
 
@@ -38,8 +38,9 @@ export class Cache<T> {
     const entry = this.#entries.get(name);
     if (entry === undefined) return undefined;
     const ageMs = this.#clock.monotonicMs() - entry.loadedMs;
-    if (ageMs > 2 * this.#refreshMs) return undefined;
-    if (ageMs > this.#refreshMs && !this.#loading.has(name)) {
+    const refreshMs = this.#refreshMsOf(entry.value);
+    if (ageMs > 2 * refreshMs) return undefined;
+    if (ageMs > refreshMs && !this.#loading.has(name)) {
       // Ignore the error. The entry is then gone, so the next caller loads it and gets the error.
       this.#reload(name).catch(() => undefined);
     }

@@ -5,7 +5,7 @@ import {
   subscriptionGroupConfig,
   topicConfig,
 } from '../../protocol/bodies/mod.ts';
-import { brokerRequests, CLIENT_USER } from '../../protocol/mod.ts';
+import { brokerRequests, CLIENT_USER, TOOLS_GROUP } from '../../protocol/mod.ts';
 import {
   NameServerClient,
   type Outgoing,
@@ -13,6 +13,7 @@ import {
   type RemotingClientOptions,
   type Reply,
   type SharedLimits,
+  SilenceWatch,
   type TypedRequest,
   type TypedRow,
 } from '../../remoting/mod.ts';
@@ -25,10 +26,13 @@ import { Cache } from './cache.ts';
 import { LargeTopics } from './large-topics.ts';
 import { isUnavailable, Masters, noBroker } from './masters.ts';
 import { OpenBrokers } from './open-brokers.ts';
+import { Outages } from './outages.ts';
 import { Topic } from './topic.ts';
 
 /** How long a topic is kept without a route. A restarted name server may not know the route yet. */
 const MISSING_MS_MAX = 60_000;
+/** How often a route is read that has lost a broker group. The group is used again only after that. */
+const ABSENT_REFRESH_MS = 5000;
 
 export class Cluster {
   /** For short calls that belong to no single client. */
@@ -41,6 +45,9 @@ export class Cluster {
   findTenant: TenantsPort['findTenant'] = () => undefined;
   readonly nameServers: NameServerClient;
   readonly masters: Masters;
+  readonly outages: Outages;
+  /** For the long polls of all clients. */
+  readonly silenceWatch: SilenceWatch;
   readonly topics: Cache<Topic>;
   readonly largeTopics: LargeTopics;
   readonly #groups: Cache<SubscriptionGroupConfig>;
@@ -54,7 +61,7 @@ export class Cluster {
     sharedLimits: SharedLimits,
     isOpenByOmission = false,
   ) {
-    const { clock, random } = runtime;
+    const { clock, internalErrors, random } = runtime;
     this.#runtime = runtime;
     this.#sharedLimits = sharedLimits;
     this.largeTopics = new LargeTopics(sharedLimits);
@@ -68,8 +75,18 @@ export class Cluster {
     );
     const open = isOpenByOmission ? new OpenBrokers(runtime, this.remoting) : undefined;
     this.masters = new Masters(clock, this.nameServers, open);
+    this.outages = new Outages({
+      clock,
+      internalErrors,
+      masters: this.masters,
+      remoting: this.newRemoting(),
+    });
+    this.masters.onUnreachable = (brokerName) => this.outages.begin(brokerName);
+    this.silenceWatch = new SilenceWatch(clock, TOOLS_GROUP);
     const topicMs = config.topicRouteServiceCacheRefreshSeconds * 1000;
-    this.topics = new Cache(clock, topicMs, (name, previous) => this.#loadTopic(name, previous));
+    const topicMsOf = ({ absentBrokers }: Topic): number =>
+      absentBrokers.length === 0 ? topicMs : Math.min(topicMs, ABSENT_REFRESH_MS);
+    this.topics = new Cache(clock, topicMsOf, (name, previous) => this.#loadTopic(name, previous));
     const groupMs = config.subscriptionGroupConfigCacheRefreshSeconds * 1000;
     this.#groups = new Cache(clock, groupMs, (key, previous) => this.#loadGroup(key, previous));
   }

@@ -49,20 +49,14 @@ export type Wanted = 'master' | 'reader';
 
 const NO_CALLER: Caller = { deadlineMs: Infinity, call: { isOpen: true } };
 
-interface Avoided {
-  readonly untilMs: number;
-  /** Until when the broker is avoided after a timeout. Other failures do not change this time. */
-  readonly silentUntilMs: number;
-}
-
-const NOT_AVOIDED: Avoided = { untilMs: -Infinity, silentUntilMs: -Infinity };
-
 export class Masters {
+  /** Called for each call that the network has failed. */
+  onUnreachable: (brokerName: string) => void = () => undefined;
   readonly #clock: Clock;
   readonly #addresses: Cache<ReadonlyMap<string, string>>;
   /** The slave that serves reads, for each group without a master. */
   readonly #slaves = new Map<string, string>();
-  readonly #failures = new Map<string, Avoided>();
+  readonly #avoidedUntilMs = new Map<string, number>();
   /** If set, only these brokers are called. */
   readonly #open: OpenBrokers | undefined;
 
@@ -85,7 +79,7 @@ export class Masters {
           if (slave !== undefined) this.#slaves.set(name, slave);
           continue;
         }
-        if (address !== previous?.get(name)) this.#failures.delete(name);
+        if (address !== previous?.get(name)) this.#avoidedUntilMs.delete(name);
         addresses.set(name, address);
       }
       return addresses;
@@ -129,26 +123,17 @@ export class Masters {
   }
 
   hasFailed(brokerName: string): boolean {
-    const avoided = this.#failures.get(brokerName);
-    return avoided !== undefined && this.#clock.monotonicMs() < avoided.untilMs;
-  }
-
-  /** Whether a call has timed out recently, and the group has had no new master since. */
-  isSilent(brokerName: string): boolean {
-    const { silentUntilMs } = this.#failures.get(brokerName) ?? NOT_AVOIDED;
-    return this.#clock.monotonicMs() < silentUntilMs;
+    const untilMs = this.#avoidedUntilMs.get(brokerName);
+    return untilMs !== undefined && this.#clock.monotonicMs() < untilMs;
   }
 
   noteFailure(brokerName: string, error?: unknown): void {
-    const avoided = this.#failures;
+    const avoided = this.#avoidedUntilMs;
     for (const name of avoided.keys()) if (!this.hasFailed(name)) avoided.delete(name);
     const isSilent = error instanceof NetworkError && error.code === 'TimedOut';
     const untilMs = this.#clock.monotonicMs() + (isSilent ? AVOID_SILENT_MS : AVOID_MS);
-    const before = avoided.get(brokerName) ?? NOT_AVOIDED;
-    avoided.set(brokerName, {
-      untilMs: Math.max(untilMs, before.untilMs),
-      silentUntilMs: isSilent ? untilMs : before.silentUntilMs,
-    });
+    avoided.set(brokerName, Math.max(untilMs, avoided.get(brokerName) ?? untilMs));
+    if (error instanceof NetworkError) this.onUnreachable(brokerName);
   }
 
   async callOnce<T>(

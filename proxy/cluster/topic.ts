@@ -45,6 +45,8 @@ export class Topic {
   readonly type: string;
   readonly isIdempotent: boolean;
   readonly brokers: readonly QueueData[];
+  /** The brokers that have vanished from the route recently. */
+  readonly absentBrokers: readonly string[];
   readonly logical: LogicalQueues | undefined;
   /** Since when the name servers have not known the topic. Undefined while they know it. */
   missingSinceMs: number | undefined;
@@ -68,6 +70,7 @@ export class Topic {
       .map(([name, known]) => [name, { absentSinceMs: facts.nowMs, ...known }] as const)
       .filter(([, { absentSinceMs }]) => facts.nowMs - absentSinceMs < ABSENCE_MS_MAX);
     this.#writable = new Map<string, Writable>([...absent, ...present]);
+    this.absentBrokers = absent.map(([name]) => name).filter((name) => !present.has(name));
     this.logical = findLogicalQueues(facts.route);
     if (this.logical === undefined) {
       this.#queues = queuesOf(present);

@@ -196,8 +196,7 @@ async function poll(
   const endMs = clock.monotonicMs() + waitMs;
   const isOver = (): boolean => !call.isOpen || call.messageCount > 0;
   const askAll = async (): Promise<void> => {
-    const names = await brokersOf(parts, topicName(request.messageQueue.topic));
-    const isOnly = names.length === 1;
+    const { names, isOnly } = await brokersOf(parts, topicName(request.messageQueue.topic));
     // If there are other broker groups to ask, do not wait for a failed group.
     const asking = isOnly ? context : { ...context, deadlineMs: 0 };
     let failures = 0;
@@ -224,16 +223,22 @@ async function poll(
 }
 
 /**
- * The readable brokers, starting at a random one. Brokers that timed out recently are left out, so that
+ * The readable brokers, starting at a random one. Groups that are down are left out, so that
  * receives do not wait for them. If none is readable, returns an empty name, which the handler refuses.
  */
-async function brokersOf({ cluster, random }: OperationParts, topic: string): Promise<string[]> {
+async function brokersOf(
+  { cluster, random }: OperationParts,
+  topic: string,
+): Promise<{ readonly names: readonly string[]; readonly isOnly: boolean }> {
   const { brokers } = await cluster.topics.require(topic);
   const readable = brokers.filter(isReadable).map(({ brokerName }) => brokerName);
-  const answering = readable.filter((name) => !cluster.masters.isSilent(name));
-  const names = answering.length > 0 ? answering : readable;
+  const names = cluster.outages.reachableOf(readable);
   const first = random.below(names.length || 1);
-  return names.length === 0 ? [''] : [...names.slice(first), ...names.slice(0, first)];
+  if (names.length === 0) return { names: [''], isOnly: true };
+  return {
+    names: [...names.slice(first), ...names.slice(0, first)],
+    isOnly: readable.length === 1,
+  };
 }
 
 async function popFrom(

@@ -124,6 +124,7 @@ async function read(
       what: `pull from topic "${topic}"`,
       outcomes: [PULL_NOT_FOUND, PULL_OFFSET_MOVED, PULL_RETRY_IMMEDIATELY],
       timeoutMs: waitMs + ANSWER_MS_MAX,
+      silenceWatch: cluster.silenceWatch,
       header: {
         ...call.queue,
         consumerGroup: group,

@@ -7,6 +7,7 @@ import {
   parseProperties,
   type RequestHeader,
 } from '../../protocol/mod.ts';
+import type { CallOptions } from '../../remoting/mod.ts';
 import type { CallContext } from '../api/calls.ts';
 import type { Client } from '../clients/client.ts';
 import { sendSubscription } from '../clients/lite-subscription.ts';
@@ -20,19 +21,19 @@ export interface LitePop {
   readonly header: Omit<RequestHeader<typeof brokerRequests, 'POP_LITE_MESSAGE'>, 'clientId'>;
   readonly isWildcard: boolean;
   readonly nowMs: number;
-  readonly timeoutMs: number;
+  readonly limits: CallOptions;
 }
 
 /** If the broker does not know the client's subscription, sends it the proxy's copy and pops again. */
 export async function popLite(address: string, pop: LitePop): Promise<Command> {
-  const { client, context, header, isWildcard, nowMs, timeoutMs } = pop;
+  const { client, context, header, isWildcard, nowMs, limits } = pop;
   const { consumerGroup: group, topic } = header;
   const ask = (hasSubscribed: boolean): Promise<Command> => {
     const fields = request.encode({ ...header, clientId: client.id, hasSubscribed });
     return client.remoting.call(
       address,
       { code, fields: { ...fields, ...context.clientFields } },
-      { timeoutMs },
+      limits,
     );
   };
   const answer = await ask(isWildcard || client.lite?.isCurrent(group, topic, nowMs) === true);

@@ -30,6 +30,7 @@ import {
 import type { Client } from '../clients/client.ts';
 import type { Clients } from '../clients/clients.ts';
 import type { Cluster } from '../cluster/cluster.ts';
+import { isUnavailable } from '../cluster/masters.ts';
 import { ANY_QUEUE, isReadable, notReadable } from '../cluster/route-handlers.ts';
 import type { ProxyConfig } from '../config.ts';
 import { popLite, readLitePopped } from './lite-pop.ts';
@@ -64,6 +65,11 @@ interface Receive {
   readonly pollEndMs: number;
 }
 
+interface Source {
+  readonly brokerName: string;
+  readonly pollEndMs: number;
+}
+
 const BATCH_MAX = 32;
 const FROM_LATEST = 1;
 /** A long poll ends this long before the deadline, so that its messages reach the client. */
@@ -72,6 +78,8 @@ const DEADLINE_MARGIN_MS = 500;
 const BROKER_EARLY_MS = 50;
 /** How long a broker may take beyond the polling time. */
 const ANSWER_MS_MAX = 6000;
+/** A receive for a broker group that is down waits this long at another. The group may be back soon. */
+const DETOUR_MS_MAX = 1000;
 const UNSENT_BYTES_MAX = 16 * 1024 * 1024;
 const LARGE_BYTES = 64 * 1024;
 const INFLATION_GUESS = 32;
@@ -205,17 +213,39 @@ function pollingTime(config: ProxyConfig, askedMs: number | undefined, timeoutMs
   return Math.min(possibleMs, possibleMs < minMs ? wantedMs : Math.max(wantedMs, minMs));
 }
 
+/** Repeats a pop that has reached no master, at another broker group if the first is down. */
 async function pop(
   parts: ConsumerParts,
   asked: Receive,
   settings: SubscriptionGroupConfig,
 ): Promise<Popped[]> {
+  const { clock, cluster, popTurns } = parts;
   const { context, group, topic } = asked;
-  const brokerName = await parts.popTurns.run(group, () => chooseBroker(parts, asked));
-  parts.cluster.largeTopics.requireRoom(topic, (bytes) => context.call.hasRoomFor(bytes));
+  const choose = () => popTurns.run(group, () => chooseSource(parts, asked));
+  let source = await choose();
+  cluster.largeTopics.requireRoom(topic, (bytes) => context.call.hasRoomFor(bytes));
+  for (let failedMs: number | undefined; ;) {
+    try {
+      return await popOnce(parts, asked, settings, source);
+    } catch (error) {
+      failedMs ??= clock.monotonicMs();
+      if (!isUnavailable(error) || !(await cluster.masters.pause(failedMs, context))) throw error;
+    }
+    // An ordered pop stays: if only its answer was lost, the same attempt gets its messages again.
+    if (!settings.consumeMessageOrderly) source = await choose();
+  }
+}
+
+function popOnce(
+  parts: ConsumerParts,
+  asked: Receive,
+  settings: SubscriptionGroupConfig,
+  { brokerName, pollEndMs }: Source,
+): Promise<Popped[]> {
+  const { context, group, topic } = asked;
   const attempt = async (address: string): Promise<Popped[]> => {
     if (!context.call.isOpen) return [];
-    const answer = await askBroker(parts, asked, settings, address);
+    const answer = await askBroker(parts, { ...asked, pollEndMs }, settings, address);
     parts.cluster.largeTopics.noteAnswer(topic, answer.body);
     if (NOTHING_FOUND.includes(answer.code)) return [];
     if (answer.code !== responseCodes.SUCCESS) {
@@ -229,7 +259,7 @@ async function pop(
       answer.body,
     );
   };
-  return parts.cluster.masters.call(brokerName, attempt, 'reader', context);
+  return parts.cluster.masters.callOnce(brokerName, attempt, 'reader', context);
 }
 
 function isLite({ topic }: Receive, settings: SubscriptionGroupConfig): boolean {
@@ -237,7 +267,7 @@ function isLite({ topic }: Receive, settings: SubscriptionGroupConfig): boolean 
 }
 
 function askBroker(
-  { clock }: ConsumerParts,
+  { clock, cluster: { silenceWatch } }: ConsumerParts,
   asked: Receive,
   settings: SubscriptionGroupConfig,
   address: string,
@@ -246,7 +276,7 @@ function askBroker(
   const nowMs = clock.monotonicMs();
   const leftMs = Math.ceil(asked.pollEndMs - nowMs);
   const pollTime = leftMs > 0 ? leftMs + BROKER_EARLY_MS : 0;
-  const timeoutMs = pollTime + ANSWER_MS_MAX;
+  const limits = { timeoutMs: pollTime + ANSWER_MS_MAX, silenceWatch };
   const maxMsgNums = Math.min(request.batchSize, BATCH_MAX);
   const { attemptId } = request;
   const invisibleTime = asked.invisibleMs;
@@ -263,7 +293,7 @@ function askBroker(
       attemptId,
     };
     const isWildcard = groupAttribute(settings, 'lite.sub.wildcard');
-    return popLite(address, { client, context, header, isWildcard, nowMs, timeoutMs });
+    return popLite(address, { client, context, header, isWildcard, nowMs, limits });
   }
   const { code, request: headerCodec } = brokerRequests.POP_MESSAGE;
   const fields = headerCodec.encode({
@@ -284,22 +314,25 @@ function askBroker(
   return client.remoting.call(
     address,
     { code, fields: { ...fields, ...context.clientFields, [CLIENT_ID]: id } },
-    { timeoutMs },
+    limits,
   );
 }
 
-/** The broker that the client names, or any other broker if the named one no longer has the topic. */
-async function chooseBroker(
-  { cluster, random }: ConsumerParts,
-  { request, topic }: Receive,
-): Promise<string> {
-  const readable = (await cluster.topics.require(topic)).brokers.filter(isReadable);
+/** The broker that the client names, or any other if the named one is down or lacks the topic. */
+async function chooseSource(
+  { clock, cluster, random }: ConsumerParts,
+  { request, topic, pollEndMs }: Receive,
+): Promise<Source> {
+  const { brokers, absentBrokers } = await cluster.topics.require(topic);
+  const readable = brokers.filter(isReadable).map(({ brokerName }) => brokerName);
+  const reachable = cluster.outages.reachableOf(readable);
   const { name } = request.messageQueue.broker;
-  const broker =
-    readable.find(({ brokerName }) => brokerName === name) ??
-    readable[random.below(readable.length || 1)];
-  if (broker === undefined) throw notReadable(topic);
-  return broker.brokerName;
+  if (reachable.includes(name)) return { brokerName: name, pollEndMs };
+  const brokerName = reachable[random.below(reachable.length || 1)];
+  if (brokerName === undefined) throw notReadable(topic);
+  const mayReturn = readable.includes(name) || absentBrokers.includes(name);
+  if (!mayReturn) return { brokerName, pollEndMs };
+  return { brokerName, pollEndMs: Math.min(pollEndMs, clock.monotonicMs() + DETOUR_MS_MAX) };
 }
 
 /**

@@ -11,6 +11,7 @@ import {
   heldBytesOf,
   type RemotingClient,
   type ServerConnection,
+  type SilenceWatch,
 } from '../../remoting/mod.ts';
 import { type InternalErrors } from '../../runtime/mod.ts';
 import { outcomeFor } from '../api/status.ts';
@@ -36,6 +37,7 @@ export class Session {
   labels: ClientLabels | undefined;
   readonly #client: ServerConnection;
   readonly #remoting: RemotingClient;
+  readonly #silenceWatch: SilenceWatch;
   readonly #memory: HeartbeatMemory;
   readonly #internalErrors: InternalErrors;
   #heartbeat: Command | undefined;
@@ -45,6 +47,7 @@ export class Session {
     this.#memory = memory;
     this.#internalErrors = cluster.internalErrors;
     this.#client = client;
+    this.#silenceWatch = cluster.silenceWatch;
     this.#remoting = cluster.newRemotingOfClient({
       kind: 'remoting',
       mayRead: () => client.waitingBytes <= UNSENT_BYTES_MAX,
@@ -85,8 +88,10 @@ export class Session {
       await this.#remoting.notify(address, command);
       return undefined;
     }
+    const pollingMs = pollingMsOf(command);
     return this.#remoting.call(address, command, {
-      timeoutMs: pollingMsOf(command) + ANSWER_MS_MAX,
+      timeoutMs: pollingMs + ANSWER_MS_MAX,
+      silenceWatch: pollingMs > 0 ? this.#silenceWatch : undefined,
     });
   }
 

@@ -4,7 +4,8 @@
  *
  * The canary rule is stored in the group's attributes. All other state comes from heartbeats and
  * requests, and is kept only in memory. If a canary stays silent, the stable version takes over its
- * messages after a timeout. A new master starts this timeout again.
+ * messages after a timeout. A new master starts this timeout again. While no version asks for messages,
+ * the broker itself or the path to it may be down. So such a pause uses only a part of the timeout.
  */
 import {
   type CanaryRule,
@@ -30,6 +31,8 @@ import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 const LOOK_MS = 1000;
 /** A waiting request renews its `Assignment` at this interval. */
 export const ASSIGN_AGAIN_MS = LOOK_MS / 2;
+/** The part of the timeout that one pause of all consumers can use, but at least `LOOK_MS`. */
+const PAUSE_SHARE_MAX = 1 / 3;
 const EXPRESSIONS_MAX = 1000;
 
 interface CanariesParts {
@@ -46,12 +49,20 @@ export interface Assignment {
   readonly own: ConsumerVersion;
 }
 
+interface Presence {
+  /** When a canary consumer was last seen. Initially the time of the first request. */
+  seenMs: number;
+  /** When the broker last looked for a canary consumer among the group's members. */
+  lookedMs: number;
+  /** When a consumer of any version last asked for messages. */
+  askedMs: number;
+  /** The time from `seenMs` to `askedMs` that does not count towards the timeout. */
+  excusedMs: number;
+}
+
 interface Canary {
   readonly rule: CanaryRule;
-  /** By topic: when a canary consumer was last seen. Initially the time of the first request. */
-  readonly seenMs: Map<string, number>;
-  /** By topic: when the broker last looked for a canary consumer among the group's members. */
-  readonly lookedMs: Map<string, number>;
+  readonly byTopic: Map<string, Presence>;
   readonly delivered: Record<ConsumerVersion, number>;
   /** The settings that the rule was last read from. */
   config: SubscriptionGroupConfig;
@@ -121,9 +132,13 @@ export class Canaries {
         `Cannot choose messages: group ${group} has a canary, and this consumer has sent no heartbeat yet`,
       );
     }
-    const { rule, seenMs } = canary;
+    const { rule } = canary;
     const own = versionOfClient(rule, clientId);
-    if (own === 'canary') seenMs.set(topic, this.#parts.clock.monotonicMs());
+    const nowMs = this.#parts.clock.monotonicMs();
+    const presence = presenceOf(canary, topic, nowMs);
+    presence.excusedMs = excusedMsOf(rule, presence, nowMs);
+    presence.askedMs = nowMs;
+    if (own === 'canary') noteSeen(presence, nowMs);
     const getsAll = own === 'stable' && this.phaseOf(group, topic) === 'handedBack';
     return { messages: rule.messages, versions: getsAll ? CONSUMER_VERSIONS : [own], own };
   }
@@ -131,16 +146,17 @@ export class Canaries {
   phaseOf(group: string, topic: string): 'running' | 'waiting' | 'handedBack' | 'ending' {
     const canary = this.#find(group);
     if (canary === undefined) return 'ending';
-    const { lookedMs, rule, seenMs } = canary;
+    const { rule } = canary;
     const nowMs = this.#parts.clock.monotonicMs();
-    if (nowMs - (lookedMs.get(topic) ?? -Infinity) >= LOOK_MS) {
-      lookedMs.set(topic, nowMs);
-      if (this.#isRegistered(group, topic)) seenMs.set(topic, nowMs);
+    const presence = presenceOf(canary, topic, nowMs);
+    if (nowMs - presence.lookedMs >= LOOK_MS) {
+      presence.lookedMs = nowMs;
+      if (this.#isRegistered(group, topic)) noteSeen(presence, nowMs);
     }
-    if (!seenMs.has(topic)) seenMs.set(topic, nowMs - LOOK_MS - 1);
-    const silentMs = nowMs - (seenMs.get(topic) as number);
+    const silentMs = nowMs - presence.seenMs;
     if (silentMs <= LOOK_MS) return 'running';
-    return silentMs < LOOK_MS + rule.timeoutSeconds * 1000 ? 'waiting' : 'handedBack';
+    const absentMs = silentMs - excusedMsOf(rule, presence, nowMs);
+    return absentMs < LOOK_MS + rule.timeoutSeconds * 1000 ? 'waiting' : 'handedBack';
   }
 
   noteDelivered(group: string, { own }: Assignment, messages: number): void {
@@ -166,7 +182,7 @@ export class Canaries {
 
   /** Call this after a role change, because a canary may have been active on another broker. */
   restartTimeouts(): void {
-    for (const { seenMs } of this.#byGroup.values()) seenMs.clear();
+    for (const { byTopic } of this.#byGroup.values()) byTopic.clear();
   }
 
   #find(group: string): Canary | undefined {
@@ -179,7 +195,7 @@ export class Canaries {
       return Object.assign(known, { config });
     }
     const delivered = { stable: 0, canary: 0 };
-    const canary = { rule, config, delivered, seenMs: new Map(), lookedMs: new Map() };
+    const canary = { rule, config, delivered, byTopic: new Map() };
     return this.#replace(group, known, canary);
   }
 
@@ -206,6 +222,27 @@ export class Canaries {
 /** After a canary has ended, every consumer gets the unconsumed messages of both versions. */
 export function assignmentAfterEnd(messages: string): Assignment {
   return { messages, versions: CONSUMER_VERSIONS, own: 'stable' };
+}
+
+function presenceOf({ byTopic }: Canary, topic: string, nowMs: number): Presence {
+  return byTopic.getOrInsertComputed(topic, () => ({
+    seenMs: nowMs - LOOK_MS - 1,
+    lookedMs: -Infinity,
+    askedMs: nowMs,
+    excusedMs: 0,
+  }));
+}
+
+function noteSeen(presence: Presence, nowMs: number): void {
+  presence.seenMs = nowMs;
+  presence.excusedMs = 0;
+}
+
+/** The time from `seenMs` until now that does not count towards the timeout. */
+function excusedMsOf(rule: CanaryRule, presence: Presence, nowMs: number): number {
+  const pauseMs = nowMs - Math.max(presence.askedMs, presence.seenMs);
+  const countedMsMax = Math.max(LOOK_MS, PAUSE_SHARE_MAX * rule.timeoutSeconds * 1000);
+  return presence.excusedMs + Math.max(0, pauseMs - countedMsMax);
 }
 
 function isSameRule(one: CanaryRule, other: CanaryRule): boolean {

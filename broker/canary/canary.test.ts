@@ -9,7 +9,7 @@ import {
   responseCodes,
 } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
-import { sleep } from '../../runtime/mod.ts';
+import { type Clock, sleep } from '../../runtime/mod.ts';
 import { PopClient } from '../../simulation/clients/pop-client.ts';
 import {
   BROKER_AT,
@@ -28,6 +28,7 @@ const NO_RULE = { '-canary.messages': '', '-canary.consumers': '' };
 const QUEUE = { consumerGroup: 'consumers', topic: 'orders', queueId: 0 };
 /** The default timeout, and the time in which a canary counts as running. */
 const TIMEOUT_MS = 32_000;
+const READ_MS = TIMEOUT_MS / 8;
 
 const json = (value: object): Buffer => Buffer.from(JSON.stringify(value));
 
@@ -36,10 +37,12 @@ class Consumer {
   next = 0;
   readonly #client: RemotingClient;
   readonly #id: string;
+  readonly #clock: Clock;
 
   constructor({ runtime }: BrokerWorld, id: string) {
     this.#client = new RemotingClient(runtime, { callTimeoutMs: 60_000 });
     this.#id = id;
+    this.#clock = runtime.clock;
   }
 
   get pops(): PopClient {
@@ -97,6 +100,16 @@ class Consumer {
     return (
       lockAnswer.decode((await this.ask('LOCK_BATCH_MQ', {}, request)).body).lockOKMQSet.length > 0
     );
+  }
+
+  /** Reads as a running consumer does, and returns all that it got. */
+  async readFor(durationMs: number): Promise<string> {
+    let names = '';
+    for (let leftMs = durationMs; leftMs > 0; leftMs -= READ_MS) {
+      await sleep(this.#clock, READ_MS);
+      names += await this.read();
+    }
+    return names;
   }
 
   close(): Promise<void> {
@@ -197,22 +210,35 @@ test('the messages of a canary wait while it is registered, and then for its tim
     await wait(TIMEOUT_MS);
     expect(await stable.read()).toBe('');
     await canary.close();
-    await wait(TIMEOUT_MS / 2);
-    expect([await stable.read(), (await state()).topics[0]?.phase]).toEqual(['', 'waiting']);
-    await wait(TIMEOUT_MS / 2);
-    expect([await stable.read(), (await state()).topics[0]?.phase]).toEqual([
+    expect([await stable.readFor(TIMEOUT_MS / 2), (await state()).topics[0]?.phase]).toEqual([
+      '',
+      'waiting',
+    ]);
+    expect([await stable.readFor(TIMEOUT_MS / 2), (await state()).topics[0]?.phase]).toEqual([
       'c1 c2 c3',
       'handedBack',
     ]);
   }));
 
 test('a topic that the canary does not read goes to the stable version', () =>
-  withCanary(async ({ canary, send, stable, wait }) => {
+  withCanary(async ({ canary, send, stable }) => {
     await canary.join('CLUSTERING', 'other');
     await send('c1 s1');
     expect(await stable.read()).toBe('s1');
-    await wait(TIMEOUT_MS);
-    expect(await stable.read()).toBe('c1');
+    expect(await stable.readFor(TIMEOUT_MS)).toBe('c1');
+  }));
+
+test('a time in which no consumer asks uses a third of the timeout, however long it is', () =>
+  withCanary(async ({ canary, send, stable, wait }) => {
+    await canary.close();
+    await send('c1');
+    const reads = [];
+    while (reads.length < 4) {
+      reads.push(await stable.read());
+      await wait(2 * TIMEOUT_MS);
+      await stable.join();
+    }
+    expect(reads).toEqual(['', '', '', 'c1']);
   }));
 
 test.each([false, true])(
@@ -293,11 +319,11 @@ test('with a lock, the versions take turns in the order of the queue', () =>
   }));
 
 test('a new canary waits for the ordered messages that the stable version still holds', () =>
-  withCanary(async ({ canary, join, send, stable, wait }) => {
+  withCanary(async ({ canary, join, send, stable }) => {
     await canary.close();
     await stable.lock();
     await stable.read();
-    await wait(TIMEOUT_MS);
+    await stable.readFor(TIMEOUT_MS);
     await send('c1');
     expect(await stable.read(false)).toBe('c1');
     const next = await join('canary-2');

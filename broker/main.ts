@@ -36,6 +36,7 @@ import {
 } from './composition/requests.ts';
 import { servicesOf } from './composition/services.ts';
 import type { BrokerConfig } from './config.ts';
+import { ElectionNotices } from './failover/election-notices.ts';
 import { GroupPort, holdGroupAddress } from './failover/group-port.ts';
 import { type RedirectParts, withRedirects } from './failover/redirects.ts';
 import { startServices } from './lifecycle/lifecycle.ts';
@@ -371,7 +372,7 @@ function redirectsOf(parts: BrokerParts, hasRoom: () => boolean): RedirectParts 
 
 /** Gives clients one address that always leads to the current master of the group. */
 async function serveGroup(
-  { config, group: { replication, role }, noteRefusal, runtime }: BrokerParts,
+  { clients, config, group: { replication, role }, noteRefusal, runtime }: BrokerParts,
   server: RemotingServer,
 ): Promise<GroupPort | undefined> {
   // The group port uses no TLS itself. It relays raw bytes, including the clients' TLS handshakes.
@@ -385,12 +386,14 @@ async function serveGroup(
     }
     return undefined;
   }
+  const { consumers, rebalances } = clients;
   const groupPort = new GroupPort({
     clock,
     network,
     address: { host, port },
     server,
     replication,
+    notices: new ElectionNotices({ clock, config, role, consumers, rebalances }),
     // Relays may use half of the open files. Each needs two sockets, hence a quarter. The other half is
     // left for the broker's own clients.
     relaysMax: connectionsMaxOf(disk, 1 / 4),

@@ -10,6 +10,11 @@ export function isRelayed(connection: ServerConnection, groupListenPort: number)
   return connection.isProxied && connection.local.port !== groupListenPort;
 }
 
+/** Whether the client has connected to the group's address, and not to this broker's own. */
+export function isOfGroupPort(connection: ServerConnection, groupListenPort: number): boolean {
+  return connection.isProxied || connection.local.port === groupListenPort;
+}
+
 export function countPaths(members: Iterable<Member>, groupListenPort: number) {
   const [direct, relayed] = [new Set<string>(), new Set<string>()];
   for (const { clientId, connection } of members) {

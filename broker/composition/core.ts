@@ -83,7 +83,10 @@ export interface Core {
   readonly timers: Timers | undefined;
   readonly logTables: LogTables;
   readonly journal: MetadataJournal;
-  readonly clients: ClientParts & { readonly canaries: Canaries };
+  readonly clients: ClientParts & {
+    readonly canaries: Canaries;
+    readonly rebalances: RebalanceNotices;
+  };
   readonly diskTrend: DiskTrend;
   readonly lostOffsets: LostOffsets;
   readonly delivered: DeliveryCounts;
@@ -297,12 +300,7 @@ function createClients(
   const consumers = new Consumers((group) => rebalances.changed(group));
   const notify = rebalances.changed.bind(rebalances);
   const canaries = new Canaries({ clock, groups, consumers, notify });
-  role.onChange(() => {
-    canaries.restartTimeouts();
-    if (!role.isMaster || config.groupListenPort === 0) return;
-    // Trigger a rebalance, so that clients notice the new master and drop their pulls to the old one.
-    for (const group of consumers.all()) rebalances.changed(group);
-  });
+  role.onChange(() => canaries.restartTimeouts());
   const producers = new Producers(new Owners(config, users));
   const bytesMax = bufferBytesMaxOf(disk);
   const memory = new MemberMemory({ bytesMax, consumers, producers, noteRefusal });
@@ -318,6 +316,7 @@ function createClients(
     locks,
     locksMax,
     canaries,
+    rebalances,
     tenantLimits: tables.tableLimits,
     noteRefusal,
   };

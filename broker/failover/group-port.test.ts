@@ -39,6 +39,7 @@ test('what a client sends before a master is known reaches it later, with the ad
     address,
     server: slave,
     replication: { role, follower, core: { isCutOff: false } } as never,
+    notices: { onElected: () => undefined, stop: () => undefined },
     relaysMax: 1,
     noteRefusal: (limit) => refused.push(limit),
   });

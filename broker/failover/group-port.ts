@@ -24,6 +24,7 @@ import {
   type Timer,
 } from '../../runtime/mod.ts';
 import type { Replication } from '../replication/replication.ts';
+import type { ElectionNotices } from './election-notices.ts';
 
 const CONNECT_MS_MAX = 1000;
 /**
@@ -35,11 +36,13 @@ const FORMER_MS = 100;
 /** While no master can be reached, a relay retries at this interval, and its client waits. */
 const RETRY_MS = 20;
 const WAIT_MS_MAX = 5000;
+const LISTEN_AGAIN_MS = 50;
 
 export interface GroupPortParts extends Pick<Runtime, 'clock' | 'network'> {
   readonly address: Address;
   readonly server: Pick<RemotingServer, 'accept' | 'stopListening'>;
   readonly replication: Pick<Replication, 'config' | 'core' | 'follower' | 'role'>;
+  readonly notices: Pick<ElectionNotices, 'onElected' | 'stop'>;
   readonly relaysMax: number;
   readonly noteRefusal: NoteRefusal;
 }
@@ -60,6 +63,7 @@ export class GroupPort {
   readonly #relays = new Set<Relay>();
   readonly #limit: ConnectionLimit<Relay>;
   #elections = 0;
+  #isClosed = false;
   #listener: Listener | undefined;
   #reconnect: Timer | undefined;
 
@@ -78,7 +82,8 @@ export class GroupPort {
 
   /** Call it when the group has a new master, which may be this broker. */
   onElected(): void {
-    const { clock, replication, server } = this.#parts;
+    const { clock, notices, replication, server } = this.#parts;
+    notices.onElected();
     const reconnectMs = replication.config.groupReconnectMillis;
     const [relays, elections] = [[...this.#relays], ++this.#elections];
     // When the timer below fires, it closes only relays that have not connected to the new master.
@@ -91,16 +96,38 @@ export class GroupPort {
     if (reconnectMs > 0) this.#reconnect = clock.after(reconnectMs, () => this.#closeRelays());
   }
 
-  /** Disconnects all clients, so that they try another broker. */
+  /**
+   * Disconnects all clients, so that they try another broker, and refuses new ones meanwhile. Accepting
+   * and closing them would be worse: a Java client can overlook the pulls that it has sent on such a
+   * connection, and waits 30 seconds for their answers.
+   */
   onCutOff(): void {
     void this.#parts.server.stopListening(this.#options);
     this.#closeRelays();
+    if (this.#listener === undefined) return;
+    void this.#listener.close();
+    this.#listener = undefined;
+    void this.#listenAgain();
   }
 
   async close(): Promise<void> {
+    this.#isClosed = true;
+    this.#parts.notices.stop();
     this.#reconnect?.cancel();
     await this.#listener?.close();
     this.#closeRelays();
+  }
+
+  async #listenAgain(): Promise<void> {
+    const { clock, replication } = this.#parts;
+    do {
+      await sleep(clock, LISTEN_AGAIN_MS);
+      if (this.#isClosed || replication.core.isCutOff) continue;
+      await this.listen().catch((error: unknown) => {
+        if (!(error instanceof NetworkError)) throw error;
+      });
+    } while (this.#listener === undefined && !this.#isClosed);
+    if (this.#isClosed) await this.#listener?.close();
   }
 
   #closeRelays(relays: Iterable<Relay> = this.#relays): void {
@@ -119,7 +146,7 @@ export class GroupPort {
     const relay: Relay = { remote: client.remote, quietSweeps: 0, client, elections: 0 };
     this.#relays.add(relay);
     this.#drop(this.#limit.add(relay));
-    if (core.isCutOff) this.#closeRelays([relay]);
+    if (core.isCutOff) this.onCutOff();
     const early: Buffer[] = [];
     const onData = (bytes: Buffer): void => {
       client.pause();

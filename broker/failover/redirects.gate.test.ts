@@ -211,16 +211,53 @@ test.each(['controllers', 'dledger'] as const)(
   },
 );
 
-test('a new master tells the consumers that know it as a slave to rebalance', async () => {
+test.each([
+  { broker: 'the new master', index: 1, notices: 31 },
+  { broker: 'a slave', index: 2, notices: 1 },
+])(
+  'after an election, $broker tells a consumer at its own address $notices times to rebalance',
+  async ({ index, notices }) => {
+    const group = await startGroup();
+    const { roles, simulation } = group;
+    const { remoting, told } = clientOf(group, roles.slice(index));
+    await simulation.settle(remoting.call('slave:10911', BEAT));
+    await simulation.run(100);
+    told.length = 0;
+    await group.handOverTo(roles[1]);
+    await simulation.run(40_000);
+    const notice = { code: clientRequests.NOTIFY_CONSUMER_IDS_CHANGED.code };
+    expect(told).toMatchObject(Array.from({ length: notices }, () => notice));
+  },
+);
+
+test('a new master ends its notices when the consumer arrives at the address of the group', async () => {
   const group = await startGroup();
   const [, successor] = group.roles;
-  const { remoting, told } = clientOf(group, [successor]);
+  const { beat, remoting, told } = clientOf(group, [successor]);
   await group.simulation.settle(remoting.call('slave:10911', BEAT));
+  await group.handOverTo(successor);
+  await beat(1);
   await group.simulation.run(100);
   told.length = 0;
-  await group.handOverTo(successor);
-  await group.simulation.run(100);
-  expect(told).toMatchObject([{ code: clientRequests.NOTIFY_CONSUMER_IDS_CHANGED.code }]);
+  await group.simulation.run(5000);
+  expect(told).toEqual([]);
+});
+
+test('a broker refuses connections to the port of the group while it is cut off', async () => {
+  const group = await startGroup();
+  const { simulation } = group;
+  const [master, ...replicas] = group.roles;
+  const { beat, remoting } = clientOf(group, [master]);
+  await beat(1);
+  for (const { name } of [...replicas, ...group.controllers]) {
+    simulation.network.partition(master.name, name);
+  }
+  await simulation.run(5000);
+  const refusal = simulation.settle(remoting.connect(BALANCER));
+  await expect(refusal).rejects.toMatchObject({ code: 'Refused' });
+  simulation.network.heal();
+  await simulation.run(3000);
+  await beat(1);
 });
 
 test('a signed client with TLS moves, unless its user has a quota of connections', () =>

@@ -62,6 +62,8 @@ export class SharedNetwork {
   readonly faults: NetworkFaults;
   /** What bytes need beyond the usual delay, by the names of two machines; for later connections. */
   distanceUs = (_one: string, _other: string): number => 0;
+  /** By the name of a load balancer: chooses the machine for each new connection. */
+  readonly balancers = new Map<string, () => string>();
   /** By name and by address. */
   readonly #machines = new Map<string, Machine>();
   #machineCount = 0;
@@ -125,7 +127,7 @@ export class SharedNetwork {
 
   find(host: string, from: Machine): Machine | undefined {
     if (ANY_ADDRESS.test(host)) return from;
-    return this.#machines.get(host);
+    return this.#machines.get(this.balancers.get(host)?.() ?? host);
   }
 
   bind(machine: Machine, port: number, bound: Bound): boolean {

@@ -124,7 +124,11 @@ class Traffic {
 }
 
 function specOf(groups: readonly GroupSpec[]): ClusterSpec {
-  return { groups, proxies: 2, settings: { proxy: ['httpEnabled=true'] } };
+  return {
+    groups,
+    proxies: 2,
+    settings: { proxy: ['httpEnabled=true', 'passwordsWithoutTls=true'] },
+  };
 }
 
 function longerThan(limitMs: number, pausesMs: Record<string, number>): Record<string, number> {
@@ -259,9 +263,11 @@ test('the probes of a proxy and of a consumer need no further rights', () =>
       credentials,
       group: 'own',
       subscriptions,
+      onMessage: () => undefined,
     });
     const api = await ApiClient.connect(runtime, { host: 'proxy0', port: 8081 });
-    await api.call('receive', { headers: signInHeaders(ADMIN), query: { waitMs: 4000 } });
+    const request = { headers: signInHeaders(ADMIN), query: { waitMs: 4000 } };
+    expect((await api.call('receive', request)).outcome).toBe('200');
     const { registry } = broker.running.broker as Broker;
     const refusals = metricsPageOf(registry).matchAll(/^gantry_access_refusals_total.* (\d+)$/gm);
     expect(Array.from(refusals, ([, count]) => count)).toEqual(['0', '0']);

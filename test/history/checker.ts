@@ -4,6 +4,7 @@
  */
 import type { Event, EventOf } from './events.ts';
 import { type Debt, History, type Message, placesOf, type Subscription, wants } from './history.ts';
+import { findMisplaced, findSkipped } from './listings.ts';
 import { findFallingOffsets, findJumps, findPassedOver } from './queue-order.ts';
 
 export interface Finding {
@@ -94,6 +95,12 @@ const rules = {
       }
     }
   },
+
+  /** A queue has each message where an answer, a delivery or an earlier reader has seen it. */
+  misplaced: findMisplaced,
+
+  /** A group that begins at the start gets all that is in a queue, acknowledged or not. */
+  skipped: findSkipped,
 
   /** Nothing comes that nobody sent, that was called not stored, or that no member wants. */
   *unwanted({ messages, strays, subscriptions }) {

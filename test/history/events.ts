@@ -86,6 +86,17 @@ export interface Delivered {
   readonly hasFailed?: boolean | undefined;
 }
 
+/** A reader has read a queue to its end. Nothing of its topic expires or is deleted. */
+export interface Listed {
+  readonly type: 'listed';
+  readonly topic: string;
+  /** Of the first id. */
+  readonly place: Place & { readonly offset: number };
+  readonly askedMs: number;
+  /** One for each offset. In place of a damaged or absent message is a text that is no id. */
+  readonly ids: readonly string[];
+}
+
 /** An administrator has asked for `state`, which is `absent` for a deletion. */
 export interface Changed {
   readonly type: 'changed';
@@ -132,6 +143,7 @@ export type Happening =
   | Subscribed
   | Left
   | Delivered
+  | Listed
   | Changed
   | Seen
   | Reported

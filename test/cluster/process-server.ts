@@ -77,6 +77,11 @@ export class ProcessServer implements Server, AsyncDisposable {
     return this.#capped.at(-1)?.peakMiB;
   }
 
+  /** For its next start. */
+  get settings(): Settings {
+    return Object.entries(this.#options).map(([name, value]) => `${name}=${value}`);
+  }
+
   /** From its next start on, it also has these settings. */
   configure(settings: Settings): void {
     for (const line of settings) {

@@ -2,6 +2,7 @@
  * Judges a history by the guarantees, one row for each rule. It imports nothing of the product, so a
  * simulated run, real processes and Kubernetes are judged alike.
  */
+import { findLostKeys } from './compacted-keys.ts';
 import type { Event, EventOf } from './events.ts';
 import { type Debt, History, type Message, placesOf, type Subscription, wants } from './history.ts';
 import { findMisplaced, findSkipped } from './listings.ts';
@@ -124,6 +125,9 @@ const rules = {
       if (message.send.isForbidden && isServed) yield about(message, 'was stored');
     }
   },
+
+  /** A compacted topic has the newest acknowledged message of each key, or a later one. */
+  'key lost': findLostKeys,
 
   /** A group that begins at the end gets nothing that was stored before. */
   *'too old'(history) {

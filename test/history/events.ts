@@ -86,6 +86,7 @@ export interface Delivered {
   readonly hasFailed?: boolean | undefined;
 }
 
+<<<<<<< HEAD
 /** A reader has read a queue to its end. Nothing of its topic expires or is deleted. */
 export interface Listed {
   readonly type: 'listed';
@@ -94,6 +95,14 @@ export interface Listed {
   readonly place: Place & { readonly offset: number };
   readonly askedMs: number;
   /** One for each offset. In place of a damaged or absent message is a text that is no id. */
+=======
+/** A reader has read a compacted topic from its start. */
+export interface Reread {
+  readonly type: 'reread';
+  readonly topic: string;
+  readonly askedMs: number;
+  /** The newest of each key. */
+>>>>>>> ffd302344 (wip)
   readonly ids: readonly string[];
 }
 
@@ -143,7 +152,11 @@ export type Happening =
   | Subscribed
   | Left
   | Delivered
+<<<<<<< HEAD
   | Listed
+=======
+  | Reread
+>>>>>>> ffd302344 (wip)
   | Changed
   | Seen
   | Reported

@@ -99,6 +99,14 @@ export class JavaClient implements AsyncDisposable {
     return producer === undefined ? all : all.filter(({ id }) => id.includes(`${producer}-`));
   }
 
+  /** The ids that a broker group has acknowledged, and that it has not consumed yet. */
+  missingFrom(brokerGroup: string): string[] {
+    const got = new Set(this.events.flatMap((it) => (it.type === 'delivered' ? it.id : [])));
+    return this.acknowledgements().flatMap(({ id, place }) =>
+      place?.brokerGroup === brokerGroup && !got.has(id) ? id : [],
+    );
+  }
+
   /** Waits until each producer has a message acknowledged that it has sent after this call. */
   async resumed(withinMs = RESUME_MS): Promise<void> {
     const begin = this.events.length;

@@ -3,24 +3,40 @@
  * until all servers are in sync and both producers get on, so that each pause belongs to one strike.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Scratch } from '../processes/scratch.ts';
-import { SmallDisk } from '../processes/small-disk.ts';
-import { Cluster, HOSTS } from './cluster.ts';
-import type { Fault } from './faults/fault.ts';
+import { listElections } from '../cluster/logged-state.ts';
+import { ProcessCluster } from '../cluster/process-cluster.ts';
+import { type ProcessFault, processFaults } from '../cluster/process-faults.ts';
+import { CLIENTS } from '../cluster/running-cluster.ts';
+import type { Target } from '../cluster/target.ts';
+import { longestPauseMs } from '../history/figures.ts';
+import { JavaClient, type JavaProducer } from '../history/java-client.ts';
+import { peer } from '../processes/java.ts';
 import { FullLoad } from './full-load.ts';
-import { type Account, Ledger, type Producer } from './ledger.ts';
+import { GROUP, specOf, targetIn } from './group.ts';
 import { Models } from './models.ts';
-import { loopback, Namespaces } from './network.ts';
-import { type Outcome, settle } from './outcome.ts';
+import { type Load, type Outcome, settle } from './outcome.ts';
+import type { Trial } from './trials.ts';
 
 /** Messages a second. */
-const RATE = Number(process.env['GANTRY_RATE'] ?? 400);
+const FULL_RATE = 20_000;
 const CALM_MS = 500;
 const DISK_BYTES = 256 << 20;
 
+export interface Campaign {
+  readonly name: string;
+  readonly replication: 'controllers' | 'dledger';
+  /** Messages a second of the Java client. */
+  readonly rate: number;
+  /** One strike each. The first also chooses the cluster. */
+  readonly trials: readonly Trial[];
+  /** In place of the trials' faults. */
+  readonly fault?: ProcessFault;
+}
+
 export interface Strike {
+  readonly trial: Trial;
   /** The longest time without an acknowledgement. */
-  readonly outageMs: Readonly<Record<Producer, number>>;
+  readonly outageMs: Readonly<Record<JavaProducer, number>>;
   readonly elections: number;
   /** From just before the fault until another broker was the master, if one was. */
   readonly replacedMs: number | undefined;
@@ -33,48 +49,58 @@ export interface Result extends Outcome {
   readonly strikes: readonly Strike[];
 }
 
-/** One strike after the other, on one cluster made for them. */
-export async function play(name: string, faults: readonly Fault[]): Promise<Result> {
-  const { brokerCount = 3, fullLoad, needs, settings } = faults[0] ?? {};
-  await using stack = new AsyncDisposableStack();
-  const { path: folder } = stack.use(new Scratch());
-  const network = stack.use(needs === 'namespaces' ? new Namespaces(HOSTS) : loopback(HOSTS));
-  const disks: string[] = [];
-  while (needs === 'small disks' && disks.length < brokerCount) {
-    disks.push(stack.use(await SmallDisk.make(DISK_BYTES)).path);
-  }
-  const cluster = stack.use(new Cluster({ network, folder, disks, brokerCount, settings }));
-  await cluster.heal();
-  const ledger: Account = stack.use(
-    fullLoad === undefined
-      ? new Ledger(cluster, folder, RATE)
-      : new FullLoad(() => cluster.groupAddress, fullLoad),
-  );
-  const models = stack.use(new Models(cluster));
-  await Promise.all([ledger.resumed(), models.started()]);
-  const strikes: Strike[] = [];
-  for (const fault of faults) {
-    await sleep(CALM_MS);
-    strikes.push(await strike(fault, cluster, ledger));
-  }
-  return { name, strikes, ...(await settle(cluster, ledger, models)) };
+export function needsNamespaces({ fault, needsBalancer }: Trial): boolean {
+  return needsBalancer ?? processFaults[fault].needsLinks ?? false;
 }
 
-async function strike(fault: Fault, cluster: Cluster, ledger: Account): Promise<Strike> {
-  const { master } = cluster;
+export async function play({ name, replication, rate, trials, fault }: Campaign): Promise<Result> {
+  const { brokers = 3, settings = [], hasFullLoad } = trials[0] ?? {};
+  await using cluster = await ProcessCluster.start(specOf({ replication, brokers, settings }), {
+    hasNamespaces: trials.some(needsNamespaces),
+    hasGroupAddresses: true,
+    diskBytes: trials.some((it) => processFaults[it.fault].needsDisks) ? DISK_BYTES : undefined,
+  });
+  await using load: Load = hasFullLoad
+    ? new FullLoad(() => cluster.groupAddressOf(GROUP), FULL_RATE)
+    : startJavaClient(cluster, rate);
+  await using models = new Models(cluster);
+  await Promise.all([load.resumed(), models.started()]);
+  const target = targetIn(cluster);
+  const strikes: Strike[] = [];
+  for (const trial of trials) {
+    await sleep(CALM_MS);
+    strikes.push(await strike(trial, fault ?? processFaults[trial.fault], target, load));
+  }
+  return { name, strikes, ...(await settle(cluster, load, models)) };
+}
+
+function startJavaClient(cluster: ProcessCluster, rate: number): JavaClient {
+  const folder = `${cluster.folder}/java`;
+  const { namespace } = cluster.network.host(CLIENTS);
+  const options = { nameServers: cluster.nameServers, rate };
+  return new JavaClient(folder, options, (words) => peer(words, { folder, namespace }));
+}
+
+async function strike(
+  trial: Trial,
+  fault: ProcessFault,
+  target: Target<ProcessCluster>,
+  load: Load,
+): Promise<Strike> {
+  const { cluster } = target;
+  const master = cluster.requireMaster(GROUP);
   const fromMs = Date.now();
-  await fault.begin(cluster);
-  await sleep(fault.lastsMs);
-  if (fault.stopsService !== true) await ledger.resumed();
-  await fault.end?.(cluster);
+  await fault.strike(target);
+  await sleep(trial.lastsMs ?? 0);
+  if (!trial.stopsService) await load.resumed();
   await cluster.heal();
-  await ledger.resumed();
-  const elections = cluster.electionsSince(fromMs);
+  await load.resumed();
+  const elections = listElections(cluster.brokersOf(GROUP), fromMs);
   const successor = elections.find((election) => election.master !== master);
-  const outageOf = (producer: Producer): number => {
-    return ledger.longestPauseMs(producer, fromMs, Date.now());
-  };
+  const outageOf = (producer: JavaProducer): number =>
+    longestPauseMs(load.acknowledgements(producer), fromMs);
   return {
+    trial,
     outageMs: { default: outageOf('default'), prompt: outageOf('prompt') },
     elections: elections.length,
     replacedMs: successor && successor.atMs - fromMs,

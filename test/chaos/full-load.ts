@@ -1,14 +1,17 @@
 /**
  * Sends more than the Java client can on a small machine, through pipelined connections to the
- * address of the group, and keeps the same account: every acknowledged message must be where its
- * acknowledgement said, and those of one connection in the order in which they were sent.
+ * address of the group. In the end it reads all queues, so that the checker knows what they have.
  */
 import { createConnection, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { decodeRecords } from '../../protocol/mod.ts';
+import type { EventOf, Listed, Write } from '../history/events.ts';
+import type { History } from '../history/history.ts';
+import { Recording } from '../history/recording.ts';
 import { pullFields, sendFields } from '../processes/message-fields.ts';
 import { frameOf, Wire } from '../processes/wire.ts';
-import type { Account, Balance } from './ledger.ts';
+import { GROUP } from './group.ts';
+import type { Load } from './outcome.ts';
 
 const SEND_MESSAGE_V2 = 310;
 const PULL_MESSAGE = 11;
@@ -22,7 +25,6 @@ const TICK_MS = 2;
 /** A sender that could not send for longer does not make up for it. */
 const MADE_UP_MS = 50;
 const RETRY_MS = 10;
-const PAUSE_MS_MIN = 20;
 const RESUME_MS = 60_000;
 const BODY_BYTES = 100;
 /**
@@ -32,31 +34,18 @@ const BODY_BYTES = 100;
 const FIRST = 1_000_000_000;
 const NUMBER_BYTES = String(FIRST).length;
 
-interface Pause {
-  readonly fromMs: number;
-  readonly toMs: number;
-}
-
-export class FullLoad implements Account {
+export class FullLoad implements Load {
   readonly #address: () => string;
   readonly #senders: readonly Sender[];
   readonly #timer: NodeJS.Timeout;
-  /** The number of the acknowledged message at each offset of each queue. */
-  readonly #acknowledged: number[][] = Array.from({ length: QUEUES }, () => []);
-  /** Acknowledged messages whose places were later given to others: they are lost. */
-  #overwritten = 0;
+  readonly #recording = new Recording();
   #tickedMs = performance.now();
 
   /** `address` is asked for each connection; `rate` is in messages a second. */
   constructor(address: () => string, rate: number) {
     this.#address = address;
-    const acknowledge = (queue: number, offset: number, number: number): void => {
-      const numbers = this.#acknowledged[queue] ?? [];
-      if (numbers[offset] !== undefined) this.#overwritten++;
-      numbers[offset] = number;
-    };
     this.#senders = Array.from({ length: SENDERS }, (_, index) => {
-      return new Sender(address, FIRST + index, acknowledge);
+      return new Sender(address, FIRST + index, this.#recording.write);
     });
     this.#timer = setInterval(() => this.#tick(rate), TICK_MS);
   }
@@ -72,28 +61,17 @@ export class FullLoad implements Account {
     }
   }
 
-  longestPauseMs(_: string, fromMs: number, untilMs: number): number {
-    const pauses = this.#senders
-      .flatMap((sender) => sender.pauses)
-      .filter((pause) => pause.toMs > fromMs && pause.fromMs < untilMs);
-    return Math.max(0, ...pauses.map((pause) => pause.toMs - pause.fromMs));
+  acknowledgements(): EventOf<'acknowledged'>[] {
+    return this.#recording.events.filter((event) => event.type === 'acknowledged');
   }
 
-  async close(): Promise<Balance> {
+  async finish(): Promise<History> {
     clearInterval(this.#timer);
     while (this.#senders.some((sender) => sender.waiting > 0)) await sleep(20);
-    const refused = this.#senders.reduce((sum, sender) => sum + sender.refused, 0);
-    const lost = this.#overwritten;
-    const balance = { acknowledged: lost, refused, lost, disordered: 0, duplicates: 0 };
     using wire = await Wire.connect(this.#address());
-    const parts = this.#acknowledged.map((numbers, queue) => check(numbers, queue, wire));
-    for (const part of await Promise.all(parts)) {
-      balance.acknowledged += part.acknowledged;
-      balance.lost += part.lost;
-      balance.disordered += part.disordered;
-      balance.duplicates += part.duplicates;
-    }
-    return balance;
+    const listings = Array.from({ length: QUEUES }, (_, queueId) => list(queueId, wire));
+    for (const listing of await Promise.all(listings)) this.#recording.write(listing);
+    return this.#recording.read();
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -111,26 +89,21 @@ export class FullLoad implements Account {
   }
 }
 
-type Acknowledge = (queue: number, offset: number, number: number) => void;
-
 /** One connection to the group; when it ends, the next one is opened. */
 class Sender {
   acknowledged = 0;
-  refused = 0;
   waiting = 0;
-  readonly pauses: Pause[] = [];
   readonly #address: () => string;
-  readonly #acknowledge: Acknowledge;
+  readonly #write: Write;
   #socket: Socket | undefined;
   #held: Buffer = Buffer.alloc(0);
-  #lastMs = Date.now();
   #isClosed = false;
   #next: number;
 
-  constructor(address: () => string, first: number, acknowledge: Acknowledge) {
+  constructor(address: () => string, first: number, write: Write) {
     this.#address = address;
     this.#next = first;
-    this.#acknowledge = acknowledge;
+    this.#write = write;
     this.#connect();
   }
 
@@ -139,6 +112,8 @@ class Sender {
     const requests = Array.from({ length: count }, () => {
       const number = this.#next;
       this.#next += SENDERS;
+      const client = `sender ${number % SENDERS}`;
+      this.#write({ type: 'send', id: String(number), client, topic: TOPIC, keepsOrder: true });
       return requestOf(number);
     });
     this.waiting += count;
@@ -184,17 +159,15 @@ class Sender {
       readonly extFields?: { readonly queueId: string; readonly queueOffset: string };
     };
     this.waiting--;
+    const id = String(opaque);
     if (code !== 0 || extFields === undefined) {
-      this.refused++;
+      this.#write({ type: 'refused', id });
       return;
     }
-    const nowMs = Date.now();
-    if (nowMs - this.#lastMs >= PAUSE_MS_MIN) {
-      this.pauses.push({ fromMs: this.#lastMs, toMs: nowMs });
-    }
-    this.#lastMs = nowMs;
     this.acknowledged++;
-    this.#acknowledge(Number(extFields.queueId), Number(extFields.queueOffset), opaque);
+    const { queueId, queueOffset } = extFields;
+    const place = { brokerGroup: GROUP, queueId: Number(queueId), offset: Number(queueOffset) };
+    this.#write({ type: 'acknowledged', id, place });
   }
 }
 
@@ -217,11 +190,9 @@ function requestOf(number: number): Buffer {
   return frame;
 }
 
-/** Reads a queue and compares it with what was acknowledged. */
-async function check(acknowledged: readonly number[], queueId: number, wire: Wire) {
-  const balance = { acknowledged: 0, lost: 0, disordered: 0, duplicates: 0 };
-  const seen = new Set<number>();
-  const stored: number[] = [];
+async function list(queueId: number, wire: Wire): Promise<Listed> {
+  const askedMs = Date.now();
+  const stored: string[] = [];
   for (let queueOffset = 0; ;) {
     const { body, code, fields } = await wire.call({
       code: PULL_MESSAGE,
@@ -231,19 +202,10 @@ async function check(acknowledged: readonly number[], queueId: number, wire: Wir
     queueOffset = Number(fields['nextBeginOffset'] ?? queueOffset);
     if (code !== 0) continue;
     for (const record of decodeRecords(body)) {
-      const number = Number(record.body.toString('latin1', 0, NUMBER_BYTES));
-      if (seen.has(number)) balance.duplicates++;
-      seen.add(number);
-      stored[record.queueOffset] = number;
+      stored[record.queueOffset] = record.body.toString('latin1', 0, NUMBER_BYTES);
     }
   }
-  const last = new Map<number, number>();
-  acknowledged.forEach((number, offset) => {
-    const sender = number % SENDERS;
-    balance.acknowledged++;
-    if (stored[offset] !== number) balance.lost++;
-    if (number < (last.get(sender) ?? 0)) balance.disordered++;
-    last.set(sender, number);
-  });
-  return balance;
+  const ids = Array.from(stored, (id?: string) => id ?? 'nothing');
+  const place = { brokerGroup: GROUP, queueId, offset: 0 };
+  return { type: 'listed', topic: TOPIC, place, askedMs, ids };
 }

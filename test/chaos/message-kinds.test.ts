@@ -6,19 +6,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { MessageKinds, OUTCOME_MS, SHORT_WAITS } from '../../simulation/clients/message-kinds.ts';
+import { ProcessCluster } from '../cluster/process-cluster.ts';
 import { isSearch } from '../form.ts';
-import { startBroker } from '../processes/gantry.ts';
-import { Scratch } from '../processes/scratch.ts';
-import { Cluster, HOSTS } from './cluster.ts';
-import { loopback } from './network.ts';
+import { GROUP, specOf } from './group.ts';
 
 const KILLS = isSearch ? Number(process.env['GANTRY_KILLS'] ?? 100) : 5;
 const PAUSE_MS = 1000;
 const LOAD = { senders: 16, pauseMs: 20 };
 const LIMIT_MS = KILLS * 20_000 + 120_000;
-const options = Object.fromEntries(SHORT_WAITS.map((line) => line.split('='))) as Readonly<
-  Record<string, string>
->;
 
 /** Sends to `broker` while it is killed `KILLS` times; returns what became of the messages. */
 async function account(broker: string, kill: () => Promise<void>) {
@@ -42,39 +37,18 @@ async function account(broker: string, kill: () => Promise<void>) {
   return outcome;
 }
 
-const expected = { lost: [], unwanted: [], early: [] };
-
-test(
-  'one broker',
-  async () => {
-    using folder = new Scratch();
-    const place = { address: '127.77.8.1:10911', folder: folder.path, options };
-    let broker = await startBroker(place);
-    try {
-      const outcome = await account(place.address, async () => {
-        await broker.process.stop('SIGKILL');
-        broker = await startBroker(place);
-      });
-      expect(outcome).toMatchObject(expected);
-    } finally {
-      await broker.process.stop('SIGKILL');
-    }
-  },
-  LIMIT_MS,
-);
-
-test(
-  'the masters of a group of three',
-  async () => {
-    using folder = new Scratch();
-    using network = loopback(HOSTS, '127.77.10');
-    await using cluster = new Cluster({ network, folder: folder.path, settings: options });
-    await cluster.heal();
-    const outcome = await account(cluster.groupAddress, async () => {
-      await cluster.master.kill();
+test.each(['single', 'controllers'] as const)(
+  'no kind of message is lost, early or unwanted when masters are killed: %s',
+  async (replication) => {
+    const spec = specOf({ replication, settings: SHORT_WAITS });
+    await using cluster = await ProcessCluster.start(spec, { hasGroupAddresses: true });
+    const { address } = cluster.requireMaster(GROUP);
+    const broker = replication === 'single' ? address : cluster.groupAddressOf(GROUP);
+    const outcome = await account(broker, async () => {
+      await cluster.requireMaster(GROUP).kill();
       await cluster.heal();
     });
-    expect(outcome).toMatchObject(expected);
+    expect(outcome).toMatchObject({ lost: [], unwanted: [], early: [] });
   },
   LIMIT_MS,
 );

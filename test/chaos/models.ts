@@ -1,7 +1,8 @@
 /** An administrator, producers and consumers whose every answer is checked: `models-program.ts`. */
 import { fileURLToPath } from 'node:url';
+import type { ProcessCluster } from '../cluster/process-cluster.ts';
+import { addressesOf, CLIENTS } from '../cluster/running-cluster.ts';
 import { Running } from '../processes/running.ts';
-import { addressOf, type Cluster } from './cluster.ts';
 
 const PROGRAM = fileURLToPath(new URL('models-program.ts', import.meta.url));
 
@@ -27,14 +28,10 @@ export interface Findings extends Counts {
 export class Models implements AsyncDisposable {
   readonly #program: Running;
 
-  constructor({ brokers, network }: Cluster, { forgetsLocks = false } = {}) {
+  constructor(cluster: ProcessCluster, { forgetsLocks = false } = {}) {
     const options = forgetsLocks ? ['--forget-locks'] : [];
-    this.#program = new Running(
-      [process.execPath, PROGRAM, ...options, ...brokers.map(addressOf)],
-      {
-        namespace: network.find('client').namespace,
-      },
-    );
+    const command = [process.execPath, PROGRAM, ...options, ...addressesOf(cluster, 'broker')];
+    this.#program = new Running(command, { namespace: cluster.network.host(CLIENTS).namespace });
   }
 
   /** Waits until a message and a change are acknowledged. */

@@ -1,34 +1,46 @@
 /** What all clients of a cluster have seen, and what they are promised. */
+import type { ProcessCluster } from '../cluster/process-cluster.ts';
 import { isSearch } from '../form.ts';
-import type { Cluster } from './cluster.ts';
-import type { Account, Balance } from './ledger.ts';
+import { check, describeViolations } from '../history/checker.ts';
+import { figuresOf, longestQueuePauseMs } from '../history/figures.ts';
+import type { JavaClient } from '../history/java-client.ts';
 import type { Findings, Models } from './models.ts';
 
-/** `acknowledged` and `lost` are those of the ledger and of the models together. */
-export type Outcome = Balance & Omit<Findings, 'messages'>;
+/** Sends without a break, and writes a history. */
+export type Load = Pick<JavaClient, 'resumed' | 'acknowledgements' | 'finish'> & AsyncDisposable;
+
+export interface Outcome extends Omit<Findings, 'messages'> {
+  /** What the checker has found in the history of the load. */
+  readonly violations: readonly string[];
+  /** Of the load and of the models together. */
+  readonly acknowledged: number;
+  readonly duplicates: number;
+  readonly consumerPauseMs: number;
+}
 
 /**
  * The 100 ms of commits that may be lost are timed by the client. Only the search runs alone, so
  * that a pause of the client does not lengthen them.
  */
-export const promised = {
-  lost: 0,
-  disordered: 0,
-  skipped: 0,
-  undone: 0,
-  ...(isSearch && { rewound: 0 }),
-};
+const ofModels = { lost: 0, skipped: 0, undone: 0, ...(isSearch && { rewound: 0 }) };
+export const promised = { violations: [], ...ofModels };
 
 /** Ends the clients. Prints the servers' logs if a promise is broken. */
-export async function settle(cluster: Cluster, ledger: Account, models: Models): Promise<Outcome> {
-  const [balance, { messages, ...findings }] = await Promise.all([ledger.close(), models.close()]);
-  const outcome = {
-    ...balance,
+export async function settle(
+  cluster: ProcessCluster,
+  load: Load,
+  models: Models,
+): Promise<Outcome> {
+  const [history, { messages, ...findings }] = await Promise.all([load.finish(), models.close()]);
+  const violations = describeViolations(check(history));
+  const isBroken = Object.keys(ofModels).some((it) => findings[it as keyof typeof ofModels] > 0);
+  if (isBroken || violations.length > 0) console.log(cluster.story(400));
+  const { acknowledged, duplicates } = figuresOf(history);
+  return {
     ...findings,
-    acknowledged: balance.acknowledged + messages,
-    lost: balance.lost + findings.lost,
+    violations,
+    acknowledged: acknowledged + messages,
+    duplicates,
+    consumerPauseMs: longestQueuePauseMs(history),
   };
-  const isBroken = Object.keys(promised).some((name) => outcome[name as keyof typeof promised] > 0);
-  if (isBroken) console.log(cluster.story(400));
-  return outcome;
 }

@@ -18,8 +18,8 @@ const columns: Readonly<Record<string, Column>> = {
   strikes: ({ strikes }) => strikes.length,
   acknowledged: ({ acknowledged }) => acknowledged,
   changes: ({ changes }) => changes,
+  violations: ({ violations }) => violations.length,
   lost: ({ lost }) => lost,
-  'out of order': ({ disordered }) => disordered,
   skipped: ({ skipped }) => skipped,
   undone: ({ undone }) => undone,
   rewound: ({ rewound }) => rewound,
@@ -29,7 +29,7 @@ const columns: Readonly<Record<string, Column>> = {
   'replaced after': seconds(({ replacedMs }) => replacedMs),
   outage: seconds(({ outageMs }) => outageMs.default),
   'prompt outage': seconds(({ outageMs }) => outageMs.prompt),
-  'consumer pause': ({ consumerPauseMs: ms }) => (ms === undefined ? '' : (ms / 1000).toFixed(2)),
+  'consumer pause': ({ consumerPauseMs }) => (consumerPauseMs / 1000).toFixed(2),
 };
 
 export function table(results: readonly Result[]): string {

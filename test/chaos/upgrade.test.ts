@@ -2,20 +2,14 @@
 import { afterAll, expect, test } from 'vitest';
 import { isSearch } from '../form.ts';
 import { type Outcome, promised } from './outcome.ts';
-import { type Upgrade, upgrade } from './upgrade.ts';
+import { upgrade } from './upgrade.ts';
 
 const UPGRADES = isSearch ? Number(process.env['GANTRY_UPGRADES'] ?? 50) : 1;
 
-const strikes: Readonly<Record<string, Upgrade['strike']>> = {
-  // It goes on as soon as it has a successor, with senders that still wait for it.
-  frozen: (master) => master.freeze(),
-  killed: (master) => master.kill(),
-};
-
-const kinds = Object.entries(strikes).flatMap(([deed, strike]) =>
+const kinds = (['master frozen', 'master killed'] as const).flatMap((fault) =>
   [true, false].map((hadControllers) => {
-    const name = `${hadControllers ? 'with' : 'without'} controllers before, master ${deed}`;
-    return { name, hadControllers, strike };
+    const name = `${hadControllers ? 'with' : 'without'} controllers before, ${fault}`;
+    return { name, hadControllers, fault };
   }),
 );
 const plan = Array.from({ length: UPGRADES }, () => kinds)
@@ -24,11 +18,10 @@ const plan = Array.from({ length: UPGRADES }, () => kinds)
 const outcomes: Outcome[] = [];
 
 afterAll(() => {
-  const names = Object.keys(outcomes[0] ?? {}) as (keyof Outcome)[];
-  const sums = names.map((name) => [name, outcomes.reduce((sum, it) => sum + (it[name] ?? 0), 0)]);
-  const consumerPauseMs = Math.max(0, ...outcomes.map((it) => it.consumerPauseMs ?? 0));
+  const sumOf = (name: 'acknowledged' | 'changes'): number =>
+    outcomes.reduce((sum, outcome) => sum + outcome[name], 0);
   console.log(
-    JSON.stringify({ upgrades: outcomes.length, ...Object.fromEntries(sums), consumerPauseMs }),
+    `${outcomes.length} upgrades, ${sumOf('acknowledged')} messages, ${sumOf('changes')} changes`,
   );
 });
 

@@ -1,11 +1,12 @@
 /** A cluster for faults: a controller, a group of two brokers, and two proxies behind one address. */
 import assert from 'node:assert/strict';
-import type { Options } from '../chaos/member.ts';
 import { startController, waitForMaster } from '../processes/controller.ts';
 import { startBroker, startNameServer, startProxy } from '../processes/gantry.ts';
 import type { Running } from '../processes/running.ts';
 import { startBalancer } from './balancer.ts';
 import type { Servers } from './topic.ts';
+
+type Options = Readonly<Record<string, string | number | boolean>>;
 
 export class Cluster implements AsyncDisposable {
   readonly endpoint: string;

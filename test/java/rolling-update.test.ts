@@ -6,18 +6,14 @@ import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { Ledger } from '../chaos/ledger.ts';
-import { startController, waitForMaster } from '../processes/controller.ts';
-import { startBroker, startNameServer } from '../processes/gantry.ts';
-import { Scratch } from '../processes/scratch.ts';
+import { ProcessCluster } from '../cluster/process-cluster.ts';
+import { check, describeViolations } from '../history/checker.ts';
+import { longestPauseMs, longestQueuePauseMs } from '../history/figures.ts';
+import { JavaClient } from '../history/java-client.ts';
 
-const CONTROLLER = '127.0.187.8:9878';
-const NAME_SERVER = '127.0.187.9:9876';
 const GROUP_PORT = 10_913;
 const SETTLE_MS = 4000;
 const PAUSE_MS_MAX = 2000;
-
-const hostOf = (index: number): string => `127.0.187.${index + 1}`;
 
 async function startBalancer(target: () => string) {
   const server = createServer({ noDelay: true }, (client) => {
@@ -31,50 +27,36 @@ async function startBalancer(target: () => string) {
 }
 
 test('a rolling update pauses no producer and no push consumer for long', async () => {
-  using scratch = new Scratch();
-  await using _names = await startNameServer(NAME_SERVER, `${scratch.path}/names`);
-  await using _controller = startController(CONTROLLER, `${scratch.path}/controller`);
-  let target = 1;
-  using balancer = await startBalancer(() => hostOf(target));
-  await using open = new AsyncDisposableStack();
-  const start = async (index: number, inSync = 2) => {
-    const options = {
-      brokerName: 'broker-a',
-      enableControllerMode: 'true',
-      controllerAddr: CONTROLLER,
-      allAckInSyncStateSet: 'true',
-      groupListenPort: GROUP_PORT,
-      groupAddress: `localhost:${balancer.port}`,
-    };
-    const [address, folder] = [`${hostOf(index)}:10911`, `${scratch.path}/${index}`];
-    const broker = open.use(
-      await startBroker({ address, folder, nameServer: NAME_SERVER, options }),
-    );
-    await waitForMaster(CONTROLLER, 'broker-a', inSync);
-    return broker;
-  };
-  const brokers = [await start(0, 1), await start(1)];
-  await using ledger = new Ledger({ nameServer: NAME_SERVER }, scratch.path, 100);
-  await ledger.resumed();
+  let target = '';
+  using balancer = await startBalancer(() => target);
+  const settings = [`groupListenPort=${GROUP_PORT}`, `groupAddress=localhost:${balancer.port}`];
+  await using cluster = await ProcessCluster.start({
+    groups: [{ name: 'a', replication: 'controllers', brokers: 2, settings }],
+  });
+  const master = cluster.requireMaster('a');
+  const replica = cluster.server(master.name === 'a0' ? 'a1' : 'a0');
+  target = replica.host.address;
+  await using client = new JavaClient(`${cluster.folder}/java`, { nameServers: cluster.nameServers });
+  await client.resumed();
   await sleep(SETTLE_MS);
   const steps = [];
-  for (const [what, index] of [
-    ['relaying slave', 1],
-    ['master', 0],
+  for (const [what, broker, other] of [
+    ['relaying replica', replica, master],
+    ['master', master, replica],
   ] as const) {
     const fromMs = Date.now();
-    target = 1 - index;
-    await brokers[index]?.process.stop('SIGTERM');
-    await start(index);
+    target = other.host.address;
+    await broker.stop();
+    await cluster.heal();
     await sleep(SETTLE_MS);
     steps.push({ what, fromMs, untilMs: Date.now() });
   }
-  expect(await ledger.close()).toMatchObject({ lost: 0, disordered: 0 });
+  const history = await client.finish();
+  expect(describeViolations(check(history))).toEqual([]);
   for (const { what, fromMs, untilMs } of steps) {
-    for (const client of ['default', 'consumer'] as const) {
-      const pauseMs = ledger.longestPauseMs(client, fromMs, untilMs);
-      console.log(`restart of the ${what}: client "${client}" pauses ${pauseMs} ms`);
-      expect.soft(pauseMs).toBeLessThan(PAUSE_MS_MAX);
-    }
+    const producerMs = longestPauseMs(client.acknowledgements('default'), fromMs, untilMs);
+    const consumerMs = longestQueuePauseMs(history, fromMs, untilMs);
+    console.log(`restart of the ${what}`, { producerMs, consumerMs });
+    expect.soft(Math.max(producerMs, consumerMs)).toBeLessThan(PAUSE_MS_MAX);
   }
 });

@@ -2,12 +2,14 @@
 import { request } from 'node:https';
 import { json } from 'node:stream/consumers';
 import { Admin, DirectAdmin, type Log, Producer, TransactionProducer } from '../../client/mod.ts';
-import type { Ledger } from './ledger.ts';
+import { ADMIN } from '../cluster/spec.ts';
+import type { Write } from '../history/events.ts';
 
-export const ADMIN = { accessKey: 'admin', secretKey: 'password-of-admin' };
 const USER = { accessKey: 'shop', secretKey: 'password-of-shop' };
 const HTTP_TIMEOUT_MS = 5000;
 export const QUEUES = 4;
+/** An acknowledged message must come within this time after it was due. */
+export const DELIVERY_MS_MAX = 90_000;
 
 /** A consumer fails with this error to get a retry. */
 export const ON_PURPOSE = new Error('This consumer fails on purpose');
@@ -35,7 +37,7 @@ export interface Subject {
 }
 
 export class Clients {
-  readonly ledger: Ledger;
+  readonly write: Write;
   readonly #addresses: Addresses;
   readonly direct;
   readonly proxied;
@@ -44,8 +46,8 @@ export class Clients {
   readonly #transactionProducers = new Map<string, Promise<TransactionProducer>>();
   #requests = 0;
 
-  constructor(addresses: Addresses, ledger: Ledger) {
-    this.ledger = ledger;
+  constructor(addresses: Addresses, write: Write) {
+    this.write = write;
     this.#addresses = addresses;
     const tls = { trusted: addresses.authority };
     this.direct = { nameServers: addresses.nameServer, tls, credentials: USER, log };

@@ -8,9 +8,11 @@ import {
   PopConsumer,
   type ReceivedMessage,
 } from '../../client/mod.ts';
+import { GROUP } from '../chaos/group.ts';
+import type { Place } from '../history/events.ts';
 import { type Clients, ON_PURPOSE, QUEUES, type Subject } from './clients.ts';
 import { CompactedKeys } from './compacted-keys.ts';
-import { type Message, nameIn, numberIn } from './message.ts';
+import { type Message, nameIn, numberIn, type Received } from './message.ts';
 
 export interface Kind extends Subject {
   readonly sendsPerSecond: number;
@@ -18,14 +20,14 @@ export interface Kind extends Subject {
   readonly batchSize?: number;
   /** A message must not come sooner. */
   readonly delayMs?: (number: number) => number;
-  /** A failed send is repeated, so that no number is missing. */
-  readonly isOrdered?: boolean;
-  /** False if a message need not come, or must not. */
-  readonly isAwaited?: boolean;
+  /** Its group must get the messages of one key in their order. */
+  readonly keyOf?: (number: number) => string;
+  /** Its messages must never come. */
+  readonly isRolledBack?: true;
   /** Rejects unless the messages are acknowledged. */
   readonly send: (clients: Clients, first: Message, all: readonly Message[]) => Promise<unknown>;
   /** Resolves when the consumers run. */
-  readonly consume: (clients: Clients, topic: string) => Promise<unknown>;
+  readonly consume?: (clients: Clients, topic: string) => Promise<unknown>;
   /** A check that is repeated from time to time, and at the end. */
   readonly audit?: (clients: Clients, topic: string) => Promise<void>;
 }
@@ -33,7 +35,8 @@ export interface Kind extends Subject {
 /** The broker's first two delay levels. Retries use the later ones. */
 export const DELAY_LEVELS = '1s 5s 1s 2s 3s';
 const INVISIBLE_MS = 10_000;
-const LITE_TOPICS = Array.from({ length: QUEUES }, (_, lane) => `lane-${lane}`);
+const laneOf = (number: number): string => `lane-${number % QUEUES}`;
+const LITE_TOPICS = Array.from({ length: QUEUES }, (_, lane) => laneOf(lane));
 const typed = (type: string) => ({ 'message.type': type });
 const timerMs = (number: number): number => 500 + ((number * 7919) % 15_000);
 const keys = new CompactedKeys();
@@ -48,15 +51,14 @@ export const kinds: Readonly<Record<string, Kind>> = {
   },
   ordered: {
     sendsPerSecond: 10,
-    isOrdered: true,
+    keyOf: laneOf,
     async send({ producer }, message) {
       const queues = await producer.queues(message.topic);
       const queue = queues.find(({ queueId }) => queueId === message.number % QUEUES);
       if (queue === undefined) throw new Error(`Cannot find all queues of ${message.topic}`);
       await producer.send(outgoing(message), { queue });
     },
-    consume: (clients, topic) =>
-      pull(clients, topic, { ordered: true, onMessage: (it) => receiveInOrder(clients, it) }),
+    consume: (clients, topic) => pull(clients, topic, { ordered: true }),
   },
   delayed: {
     sendsPerSecond: 5,
@@ -73,10 +75,9 @@ export const kinds: Readonly<Record<string, Kind>> = {
   committed: { sendsPerSecond: 5, send: transacting('commit'), consume: pull },
   'rolled-back': {
     sendsPerSecond: 2,
-    isAwaited: false,
+    isRolledBack: true,
     send: transacting('rollback'),
-    consume: (clients, topic) =>
-      pull(clients, topic, { onMessage: (it) => clients.ledger.report('unwanted', nameIn(it)) }),
+    consume: pull,
   },
   retried: {
     sendsPerSecond: 2,
@@ -105,10 +106,10 @@ export const kinds: Readonly<Record<string, Kind>> = {
   },
   lite: {
     sendsPerSecond: 5,
-    isOrdered: true,
+    keyOf: laneOf,
     ofTopic: typed('LITE'),
     ofGroup: { 'lite.bind.topic': 'lite' },
-    send: sending((number) => ({ liteTopic: LITE_TOPICS[number % QUEUES] })),
+    send: sending((number) => ({ liteTopic: laneOf(number) })),
     consume: (clients, topic) =>
       LiteConsumer.start({
         ...clients.direct,
@@ -116,12 +117,12 @@ export const kinds: Readonly<Record<string, Kind>> = {
         topic,
         liteTopics: LITE_TOPICS,
         invisibleMs: INVISIBLE_MS,
-        onMessage: (it) => receiveInOrder(clients, it),
+        onMessage: (it) => receive(clients, it),
       }),
   },
   compacted: {
     sendsPerSecond: 5,
-    isAwaited: false,
+    keyOf: (number) => keys.keyOf(number),
     ofTopic: { 'cleanup.policy': 'COMPACTION' },
     async send({ producer }, message) {
       const key = keys.keyOf(message.number);
@@ -129,7 +130,6 @@ export const kinds: Readonly<Record<string, Kind>> = {
       await producer.send({ ...outgoing(message), keys: key }, { queue });
       keys.acknowledge(message.number);
     },
-    consume: () => Promise.resolve(),
     audit: (clients, topic) => keys.audit(clients, topic),
   },
   'by-proxy': {
@@ -171,10 +171,8 @@ function pull(clients: Clients, topic: string, more: Partial<ConsumerStartOption
     group: topic,
     subscriptions: { [topic]: '*' },
     startFrom: 'first',
-    onMessage(message) {
-      clients.ledger.reach(`${topic}, queue ${message.queueId}`, message.queueOffset);
-      receive(clients, message);
-    },
+    onMessage: (it) =>
+      receive(clients, it, { brokerGroup: GROUP, queueId: it.queueId, offset: it.queueOffset }),
     ...more,
   });
 }
@@ -209,14 +207,10 @@ async function receiveByHttp(clients: Clients, topic: string): Promise<void> {
   await clients.post(`${group}/ack`, JSON.stringify({ receiptHandles }));
 }
 
-function receiveInOrder(clients: Clients, message: ReceivedMessage): void {
-  const number = numberIn(message);
-  clients.ledger.reach(`${message.topic}, lane ${number % QUEUES}`, Math.floor(number / QUEUES));
-  receive(clients, message);
-}
-
-function receive({ ledger }: Clients, message: Pick<Message | ReceivedMessage, 'body'>): void {
-  ledger.deliver(nameIn(message), Date.now());
+/** Dead letters count for the group of their first topic. */
+function receive({ write }: Clients, message: Received, place?: Place): void {
+  const id = nameIn(message);
+  write({ type: 'delivered', id, group: id.slice(0, id.indexOf(':')), place });
 }
 
 function fail(): never {

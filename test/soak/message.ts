@@ -7,7 +7,7 @@ export interface Message {
   readonly body: string;
 }
 
-interface Received {
+export interface Received {
   readonly body: Buffer | string;
 }
 
@@ -16,7 +16,7 @@ export function messageOf(topic: string, number: number): Message {
   return { topic, number, name, body: `${name}:`.padEnd((number * 7919) % 2000, '.') };
 }
 
-/** A changed message has a name that nobody waits for, so it counts as lost. */
+/** A changed message has a name that nobody has sent. */
 export function nameIn({ body }: Received): string {
   const [topic = '', number] = body.toString().split(':');
   const sent = messageOf(topic, Number(number));

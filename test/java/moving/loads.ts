@@ -1,92 +1,49 @@
-/** RocketMQ's clients, which send and consume during a whole move and then count. */
-import { writeFileSync } from 'node:fs';
-import { Ledger } from '../../chaos/ledger.ts';
-import { peer } from '../../processes/java.ts';
-import type { Running } from '../../processes/running.ts';
+/** RocketMQ's clients, which send and consume during a whole move. */
+import { check, describeViolations } from '../../history/checker.ts';
+import { figuresOf, longestPauseMs } from '../../history/figures.ts';
+import { JavaClient, type JavaOptions } from '../../history/java-client.ts';
 import { PATIENCE_MS, type Site, until } from './servers.ts';
 
-export const TOPIC = 'Ledger';
-const RATE = 100;
+export const TOPIC = 'Orders';
 
-/** For one group: each acknowledged message must come from the queue and offset of its answer. */
-export class OrderedLoad implements AsyncDisposable {
-  readonly #ledger: Ledger;
-  #fromMs: number | undefined;
+export class Load implements AsyncDisposable {
+  readonly #client: JavaClient;
 
-  constructor(site: Site) {
-    this.#ledger = new Ledger({ nameServer: site.nameServer }, site.folder, RATE);
+  constructor({ folder, nameServer }: Site, options: Partial<JavaOptions> = {}) {
+    const all = { nameServers: nameServer, topic: TOPIC, ...options };
+    this.#client = new JavaClient(`${folder}/clients`, all);
   }
 
-  async resumed(): Promise<void> {
-    await this.#ledger.resumed(PATIENCE_MS);
-    this.#fromMs ??= Date.now();
+  /** Waits until the producers get on, and each of these groups has acknowledged and delivered some. */
+  async resumed(...groups: string[]): Promise<void> {
+    const fromMs = Date.now();
+    await this.#client.resumed(PATIENCE_MS);
+    const countOf = (type: 'acknowledged' | 'delivered', group: string): number =>
+      this.#client.events.filter(
+        (it) => it.type === type && it.atMs > fromMs && it.place?.brokerGroup === group,
+      ).length;
+    const isBusy = (group: string): boolean =>
+      countOf('acknowledged', group) >= 8 && countOf('delivered', group) >= 8;
+    await until(`messages at ${groups.join(', ')}`, () => groups.every(isBusy));
   }
 
-  /** Ends the load, and counts messages that are lost, skipped or out of order. */
-  async countFaults(name: string): Promise<number> {
+  /** Waits until all that the group has acknowledged is delivered. */
+  drained(group: string): Promise<void> {
+    const isDrained = (): boolean => this.#client.missingFrom(group).length === 0;
+    return until(`the last message of ${group}`, isDrained);
+  }
+
+  /** Ends the load, and returns what the checker finds. */
+  async finish(name: string): Promise<string[]> {
     await this.resumed();
-    const balance = await this.#ledger.close();
-    const [defaultPauseMs, promptPauseMs] = (['default', 'prompt'] as const).map((producer) =>
-      this.#ledger.longestPauseMs(producer, this.#fromMs ?? 0, Date.now()),
-    );
-    console.log(name, JSON.stringify({ ...balance, defaultPauseMs, promptPauseMs }));
-    return balance.lost + balance.disordered;
+    const history = await this.#client.finish();
+    const defaultPauseMs = longestPauseMs(this.#client.acknowledgements('default'));
+    const promptPauseMs = longestPauseMs(this.#client.acknowledgements('prompt'));
+    console.log(name, JSON.stringify({ ...figuresOf(history), defaultPauseMs, promptPauseMs }));
+    return describeViolations(check(history));
   }
 
   [Symbol.asyncDispose](): Promise<void> {
-    return this.#ledger[Symbol.asyncDispose]();
-  }
-}
-
-/** For several groups: plain, delayed, timed and transactional messages must all arrive. */
-export class MixedLoad implements AsyncDisposable {
-  readonly #client: Running;
-  readonly #stop: string;
-
-  constructor({ folder, nameServer }: Site) {
-    this.#stop = `${folder}/stop`;
-    this.#client = peer(['client', 'WaitingLedger', nameServer, TOPIC, this.#stop], { folder });
-  }
-
-  /** Waits until each of these groups has acknowledged messages, and delivered some, from now on. */
-  async resumed(...groups: string[]): Promise<void> {
-    const fromMs = Date.now();
-    const isBusy = (group: string): boolean =>
-      (['sent', 'got'] as const).every(
-        (verb) =>
-          this.#lines(verb).filter((one) => one.group === group && one.atMs > fromMs).length >= 8,
-      );
-    await until(`messages at ${groups.join(', ')}`, () => groups.every(isBusy)).catch((cause) => {
-      throw new Error(`The client does not go on: ${this.#client.tail()}`, { cause });
-    });
-  }
-
-  /** Waits until the group gets no more messages, and all that it has got are delivered. */
-  async drained(group: string): Promise<void> {
-    await until(`the last message of ${group}`, () => {
-      const got = new Set(this.#lines('got').map(({ id }) => id));
-      return this.#lines('sent').every((one) => one.group !== group || got.has(one.id));
-    });
-  }
-
-  /** Ends the load, and counts acknowledged messages that never came. */
-  async countFaults(name: string): Promise<number> {
-    writeFileSync(this.#stop, '');
-    const [, missing] = await this.#client.seen(/^missing (\d+)$/m, 300_000);
-    const [sent, got] = [this.#lines('sent'), this.#lines('got')];
-    const pausesMs = sent.map(({ atMs }, at) => atMs - (sent[at - 1]?.atMs ?? atMs));
-    const duplicates = got.length - new Set(got.map(({ id }) => id)).size;
-    const figures = { acknowledged: sent.length, missing, duplicates };
-    console.log(name, JSON.stringify({ ...figures, defaultPauseMs: Math.max(...pausesMs) }));
-    return Number(missing);
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.#client.stop('SIGKILL');
-  }
-
-  #lines(verb: 'sent' | 'got') {
-    const lines = this.#client.output.matchAll(new RegExp(`^${verb} (\\S+) (\\d+) (\\S+)$`, 'gm'));
-    return Array.from(lines, ([, id, atMs, group]) => ({ id, atMs: Number(atMs), group }));
+    return this.#client[Symbol.asyncDispose]();
   }
 }

@@ -6,11 +6,12 @@ import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
+import { ALL_KINDS } from '../../history/java-client.ts';
 import { waitForMaster } from '../../processes/controller.ts';
 import { optionFile } from '../../processes/gantry.ts';
 import { Wire } from '../../processes/wire.ts';
 import { createTopic } from '../pending.ts';
-import { MixedLoad, OrderedLoad, TOPIC } from './loads.ts';
+import { Load, TOPIC } from './loads.ts';
 import { PATIENCE_MS, type Program, type Server, type Settings, Site, until } from './servers.ts';
 
 const UPDATE_BROKER_CONFIG = 25;
@@ -41,7 +42,7 @@ test(
     await names.run('java');
     await runAll(brokers, 'java');
     await makeTopic(site, addresses);
-    await using load = new MixedLoad(site);
+    await using load = new Load(site, ALL_KINDS);
     await load.resumed(...groups);
     for (const program of THERE_AND_BACK) {
       for (const server of [...brokers, names]) {
@@ -50,7 +51,7 @@ test(
         await load.resumed(...groups);
       }
     }
-    expect(await load.countFaults('single brokers')).toBe(0);
+    expect(await load.finish('single brokers')).toEqual([]);
   },
   TIMEOUT_MS,
 );
@@ -66,7 +67,7 @@ test(
     await master.run('java');
     await slave.run('java');
     await makeTopic(site, [master.address]);
-    await using load = new OrderedLoad(site);
+    await using load = new Load(site);
     await load.resumed();
     for (const program of THERE_AND_BACK) {
       for (const broker of [slave, master]) {
@@ -74,7 +75,7 @@ test(
         await load.resumed();
       }
     }
-    expect(await load.countFaults('master and slave')).toBe(0);
+    expect(await load.finish('master and slave')).toEqual([]);
   },
   TIMEOUT_MS,
 );
@@ -84,11 +85,11 @@ test(
   async () => {
     await using site = new Site('127.0.203');
     const { java, ours } = await startElectedGroup(site, 1);
-    await using load = new OrderedLoad(site);
+    await using load = new Load(site);
     await load.resumed();
     await handOver(site, load, { from: [java], to: ours, program: 'gantry', id: 2 });
     await handOver(site, load, { from: ours, to: [java], program: 'java', id: 1 });
-    expect(await load.countFaults('controller group')).toBe(0);
+    expect(await load.finish('controller group')).toEqual([]);
   },
   TIMEOUT_MS,
 );
@@ -98,7 +99,7 @@ test(
   async () => {
     await using site = new Site('127.0.208');
     const { names, java, ours } = await startElectedGroup(site, 2);
-    await using load = new OrderedLoad(site);
+    await using load = new Load(site);
     await load.resumed();
     await handOver(site, load, { from: [java], to: ours, program: 'gantry', id: 2 });
     await names.stop();
@@ -114,7 +115,7 @@ test(
     await master.run('gantry');
     rmSync(`${site.folder}/1/broker/store/brokerIdentity`);
     await handOver(site, load, { from: ours, to: [java], program: 'java', id: 4 });
-    expect(await load.countFaults('replaced controller')).toBe(0);
+    expect(await load.finish('replaced controller')).toEqual([]);
   },
   TIMEOUT_MS,
 );
@@ -130,7 +131,7 @@ test(
     );
     await site.add('namesrv', 9).run('java');
     await runAll(brokers, 'java');
-    await using load = new OrderedLoad(site);
+    await using load = new Load(site);
     await load.resumed();
     for (const program of THERE_AND_BACK) {
       await sleep(COPY_MS);
@@ -138,7 +139,7 @@ test(
       await runAll(brokers, program);
       await load.resumed();
     }
-    expect(await load.countFaults('DLedger group')).toBe(0);
+    expect(await load.finish('DLedger group')).toEqual([]);
   },
   TIMEOUT_MS,
 );
@@ -160,7 +161,7 @@ test(
     await site.add('namesrv', 9, { supportActingMaster: true }).run('java');
     for (const container of containers) await container.run('java');
     await makeTopic(site, masters);
-    await using load = new MixedLoad(site);
+    await using load = new Load(site, ALL_KINDS);
     await load.resumed(...groups);
     for (const program of THERE_AND_BACK) {
       for (const container of containers) {
@@ -169,7 +170,7 @@ test(
         await load.resumed(...groups);
       }
     }
-    expect(await load.countFaults('containers')).toBe(0);
+    expect(await load.finish('containers')).toEqual([]);
   },
   TIMEOUT_MS,
 );
@@ -184,7 +185,7 @@ test(
     await site.add('namesrv', 9).run('java');
     await java.run('java');
     await makeTopic(site, [java.address]);
-    await using load = new MixedLoad(site);
+    await using load = new Load(site, ALL_KINDS);
     await load.resumed('broker-a');
     const moves = [
       { from: java, to: ours, program: 'gantry', old: 'broker-a', next: 'broker-b' },
@@ -200,7 +201,7 @@ test(
       await from.stop();
       await load.resumed(next);
     }
-    expect(await load.countFaults('new groups')).toBe(0);
+    expect(await load.finish('new groups')).toEqual([]);
   },
   TIMEOUT_MS,
 );
@@ -247,7 +248,7 @@ interface Handover {
   readonly id: number;
 }
 
-async function handOver(site: Site, load: OrderedLoad, handover: Handover): Promise<void> {
+async function handOver(site: Site, load: Load, handover: Handover): Promise<void> {
   const { from, to, program, id } = handover;
   const findMaster = (inSync: number) => waitForMaster(controllerOf(site), 'broker-a', inSync);
   for (const [at, broker] of to.entries()) {

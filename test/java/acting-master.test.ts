@@ -1,8 +1,12 @@
 /** Two containers with crossed masters and slaves, Java clients, and one container killed. */
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { byForm, isSearch } from '../form.ts';
+import { check, describeViolations } from '../history/checker.ts';
+import type { EventOf } from '../history/events.ts';
+import { figuresOf, longestPauseMs } from '../history/figures.ts';
+import { ALL_KINDS, DELAY_MS, JavaClient } from '../history/java-client.ts';
 import { gantry, optionFile, startBroker, startNameServer } from '../processes/gantry.ts';
 import { peer, startJavaBroker } from '../processes/java.ts';
 import type { Running } from '../processes/running.ts';
@@ -16,7 +20,6 @@ const TOPIC = 'Waiting';
 const [UPDATE_AND_CREATE_TOPIC, GET_BROKER_HA_STATUS] = [17, 907];
 const [QUERY_CONSUMER_OFFSET, UPDATE_CONSUMER_OFFSET] = [14, 15];
 const PATIENT = { timeout: 120_000, interval: 200 };
-const DELAY_MS = 5000;
 /** Only the search has the machine to itself. `broker/acting/acting.gate.test.ts` has the exact times. */
 const SLOWEST_MS = isSearch ? 3000 : 6000;
 
@@ -60,39 +63,32 @@ test.each(kinds)(
     await using first = await startContainer(folder, 1, 'broker-a', 'broker-b');
     await using _second = await startContainer(folder, 2, 'broker-b', 'broker-a');
     for (const number of [1, 2]) await createTopic(`${NET}.${number}:10911`);
-    const command = ['client', 'WaitingLedger', NAME_SERVER, TOPIC, `${folder}/stop`];
-    await using client = peer(command, { folder: `${folder}/client` });
-    const isTrue = (check: (ledger: Ledger) => boolean) =>
-      expect.poll(() => check(new Ledger(client.output)), PATIENT).toBe(true);
-    await isTrue(({ got }) => got.some(({ name }) => name.startsWith('delayed')));
+    const options = { ...ALL_KINDS, nameServers: NAME_SERVER, topic: TOPIC };
+    await using client = new JavaClient(`${folder}/client`, options);
+    const hasDelayed = () =>
+      client.events.some((it) => it.type === 'delivered' && it.id.includes('delayed'));
+    await expect.poll(hasDelayed, PATIENT).toBe(true);
 
     await first.stop('SIGKILL');
     const killedMs = Date.now();
-    const isWaiting = ({ broker, name, ms }: Event): boolean =>
-      broker === 'broker-a' && /^(?:delayed|timed)/.test(name) && ms + DELAY_MS > killedMs;
     // The slave serves what the master had stored, and passes on the rest.
-    await isTrue((ledger) =>
-      ledger.sent.every((one) => one.broker !== 'broker-a' || ledger.has(one)),
-    );
+    await expect.poll(() => client.missingFrom('broker-a'), PATIENT).toEqual([]);
     const backMs = Date.now();
     await using _again = await startContainer(folder, 1, 'broker-a', 'broker-b');
-    await isTrue(
-      ({ sent }) => sent.filter((one) => one.broker === 'broker-a' && one.ms > backMs).length > 50,
-    );
-    writeFileSync(`${folder}/stop`, '');
-    expect((await client.seen(/missing (\d+)/, 180_000))[1]).toBe('0');
+    const isNew = ({ place, atMs }: EventOf<'acknowledged'>): boolean =>
+      place?.brokerGroup === 'broker-a' && atMs > backMs;
+    await expect.poll(() => client.acknowledgements().filter(isNew).length, PATIENT).toBeGreaterThan(50);
+    const history = await client.finish();
+    expect(describeViolations(check(history))).toEqual([]);
 
-    const ledger = new Ledger(client.output);
-    const { got, sent } = ledger;
-    const pauses = sent
-      .slice(1)
-      .flatMap(({ ms }, at) => (ms > killedMs ? ms - (sent[at]?.ms ?? 0) : []));
-    const lates = sent.filter(isWaiting).map((one) => ledger.firstMsOf(one) - one.ms - DELAY_MS);
+    const lates = history.debts.flatMap(({ message: { send, acknowledged }, delivery }) => {
+      const dueMs = acknowledged.atMs + DELAY_MS;
+      const isWaiting = send.dueMs && acknowledged.place?.brokerGroup === 'broker-a';
+      return isWaiting && dueMs > killedMs ? (delivery?.atMs ?? Number.NaN) - dueMs : [];
+    });
     const figures = {
-      acknowledged: sent.length,
-      failed: client.output.match(/^failed/gm)?.length ?? 0,
-      repeated: got.length - new Set(got.map(({ name }) => name)).size,
-      longestPauseMs: Math.max(...pauses),
+      ...figuresOf(history),
+      longestPauseMs: longestPauseMs(history.all('acknowledged'), killedMs),
       waitingAtTheKill: lates.length,
       medianLateMs: lates.toSorted((a, b) => a - b)[lates.length >> 1],
       latestMs: Math.max(...lates),
@@ -168,36 +164,6 @@ test.each(byForm<readonly (typeof mixed)[number][]>({ quick: [], gate: [], relea
   },
   600_000,
 );
-
-interface Event {
-  readonly name: string;
-  readonly ms: number;
-  readonly broker: string;
-}
-
-/** What the client has printed. */
-class Ledger {
-  readonly sent: Event[] = [];
-  readonly got: Event[] = [];
-  readonly #firstMs = new Map<string, number>();
-
-  constructor(output: string) {
-    for (const [, what, name = '', ms, broker = ''] of output.matchAll(
-      /^(sent|got) (\S+) (\d+) (\S+)\n/gm,
-    )) {
-      (what === 'sent' ? this.sent : this.got).push({ name, ms: Number(ms), broker });
-      if (what === 'got' && !this.#firstMs.has(name)) this.#firstMs.set(name, Number(ms));
-    }
-  }
-
-  has({ name }: Event): boolean {
-    return this.#firstMs.has(name);
-  }
-
-  firstMsOf({ name }: Event): number {
-    return this.#firstMs.get(name) ?? Number.NaN;
-  }
-}
 
 async function startContainer(
   folder: string,

@@ -1,10 +1,13 @@
 /** The promise of the README: the unmodified Java quick start works with `gantry up`. */
 import { expect, test } from 'vitest';
+import { check, describeViolations } from '../history/checker.ts';
+import { JavaClient } from '../history/java-client.ts';
 import { peer } from '../processes/java.ts';
 import { LocalCluster } from '../processes/local-cluster.ts';
 
 const NAME_SERVER = '127.0.24.1:9876';
 const MESSAGES = 1000;
+const PATIENT = { timeout: 120_000 };
 
 const count = (text: string, pattern: RegExp): number => text.match(pattern)?.length ?? 0;
 
@@ -31,15 +34,19 @@ test('the Java quick start sends 1,000 messages and consumes 1,000', async () =>
 test('every acknowledged message survives a kill -9 of the broker in the middle of sending', async () => {
   await using cluster = await LocalCluster.up(NAME_SERVER);
   const { name } = await cluster.broker();
-  await using ledger = peer(['client', 'Ledger', cluster.nameServer, 'Ledger', '4', '20000'], {
-    folder: cluster.folder,
-  });
-  await ledger.seen(/acknowledged 2000\b/);
-  await cluster.run(['kill', name]);
-  await ledger.seen(/acknowledged 10000\b/);
-  await cluster.run(['kill', name]);
-  const summary = await ledger.seen(/acknowledged (\d+) consumed \d+ missing (\d+)/, 240_000);
-  expect(Number(summary[1])).toBeGreaterThanOrEqual(20_000);
-  expect(Number(summary[2])).toBe(0);
+  const nameServers = cluster.nameServer;
+  const sending = { nameServers, producers: ['prompt'], rate: 8000, consumer: 'none' } as const;
+  await using producer = new JavaClient(`${cluster.folder}/producer`, sending);
+  const untilAcknowledged = (count: number) =>
+    expect.poll(() => producer.acknowledgements().length, PATIENT).toBeGreaterThanOrEqual(count);
+  for (const count of [2000, 10_000]) {
+    await untilAcknowledged(count);
+    await cluster.run(['kill', name]);
+  }
+  await producer.resumed();
+  await untilAcknowledged(20_000);
+  await producer.stopSending();
+  await using consumer = new JavaClient(`${cluster.folder}/consumer`, { nameServers, producers: [] });
+  expect(describeViolations(check(await consumer.finish(producer.events)))).toEqual([]);
   expect((await cluster.broker()).restarts).toBe(2);
 });

@@ -2,7 +2,6 @@
  * A static topic, created and moved by mqadmin, while Java clients send and consume without a
  * break. The second broker is one of Gantry or of RocketMQ.
  */
-import { writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import {
@@ -10,10 +9,11 @@ import {
   topicConfigAndQueueMapping,
 } from '../../protocol/bodies/mod.ts';
 import { isAtLeast } from '../form.ts';
+import { check, describeViolations } from '../history/checker.ts';
+import { JavaClient } from '../history/java-client.ts';
 import type { BrokerPlace, BrokerProcess } from '../processes/broker-process.ts';
 import { startBroker, startNameServer } from '../processes/gantry.ts';
 import { peer, startJavaBroker } from '../processes/java.ts';
-import type { Running } from '../processes/running.ts';
 import { Scratch } from '../processes/scratch.ts';
 import { Wire } from '../processes/wire.ts';
 
@@ -48,28 +48,24 @@ test.each(isAtLeast('release') ? peers : peers.slice(-1))(
     const mqadmin = (command: string): Promise<string> => run(command, scratch.path);
 
     await mqadmin(`updateStaticTopic -t ${TOPIC} -qn ${QUEUES} -b broker-a`);
-    const stop = `${scratch.path}/stop`;
-    const arguments_ = [NAME_SERVER, TOPIC, '100', stop];
-    await using ledger = peer(['client', 'FaultLedger', ...arguments_], { folder: scratch.path });
-    await resumed(ledger);
+    await using client = new JavaClient(`${scratch.path}/client`, { nameServers: NAME_SERVER, topic: TOPIC });
+    await client.resumed(MOVED_MS);
     await mqadmin(`remappingStaticTopic -t ${TOPIC} -b broker-b`);
     await sleep(1000);
-    await resumed(ledger);
+    await client.resumed(MOVED_MS);
     await mqadmin(`remappingStaticTopic -t ${TOPIC} -b broker-a`);
     await sleep(1000);
-    await resumed(ledger);
+    await client.resumed(MOVED_MS);
     // A restart between the moves: the broker must know its mapping again.
     await first.process.stop('SIGKILL');
     await using _again = await startBroker(place('broker-a', 1));
     await sleep(1000);
-    await resumed(ledger);
-    writeFileSync(stop, '');
-    const output = await ledger.done(0, 240_000);
-    expect(output).toMatch(/"lost":0,"disordered":0/);
+    await client.resumed(MOVED_MS);
+    expect(describeViolations(check(await client.finish()))).toEqual([]);
 
     // Each logical queue once, consumed to its end.
     const row = `^${TOPIC} +__syslo__global__ +(\\d) +(\\d+) +(\\d+) +0 `;
-    const progress = await mqadmin('consumerProgress -g ledger_consumer');
+    const progress = await mqadmin('consumerProgress -g readers');
     const queues = [...progress.matchAll(new RegExp(row, 'gm'))];
     expect(queues.map(([, queue]) => Number(queue))).toEqual([0, 1, 2, 3]);
     const status = await mqadmin(`topicStatus -t ${TOPIC}`);
@@ -132,15 +128,3 @@ async function registered(...addresses: readonly string[]): Promise<void> {
   throw new Error(`No name server knows ${addresses.join(' and ')}`);
 }
 
-/** Waits until both producers get acknowledgements that are newer than this call. */
-async function resumed(ledger: Running): Promise<void> {
-  const from = ledger.output.length;
-  const isSending = (output: string): true | undefined => {
-    const counts = [...output.slice(from).matchAll(/^sent \d+ (\d+) (\d+)$/gm)];
-    const [first, last] = [counts.at(0), counts.at(-1)];
-    const hasMore = (index: number): boolean => Number(last?.[index]) > Number(first?.[index]);
-    return hasMore(1) && hasMore(2) ? true : undefined;
-  };
-  if (await ledger.until(isSending, MOVED_MS)) return;
-  throw new Error(`Producers do not get on: ${ledger.tail()}`);
-}

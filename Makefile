@@ -98,7 +98,7 @@ cluster-lives: $(STAMP) ## simulated whole clusters with real clients, faults an
 fleet: $(STAMP) ## a simulated cluster of 100 broker groups under faults (ARGS='--groups 1000')
 	@npm run -s fleet -- $(ARGS)
 
-chaos: $(STAMP) ## a broker group with controllers under every fault (about two hours; STRIKES=n)
+chaos: $(STAMP) ## replicated broker groups under every fault (about two hours; STRIKES=n)
 	@test/java/install
 	@npm run build
 	@GANTRY_STRIKES=$(or $(STRIKES),10) npm run chaos

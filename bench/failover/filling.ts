@@ -1,9 +1,10 @@
 /** Fills the tables of a group. An election meanwhile only delays that. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { RemotingClient } from '../../remoting/mod.ts';
+import type { ProcessCluster } from '../../test/cluster/process-cluster.ts';
 import { makeTopics } from '../admin.ts';
 import { Caller, WAIT_SECONDS } from './caller.ts';
-import type { Group } from './group.ts';
+import { addressOfMaster } from './group.ts';
 
 /** The committed messages in it are also those that are popped. */
 export const ORDERS = 'orders';
@@ -18,15 +19,19 @@ const FAILED_ROUNDS_MAX = 30;
 
 type Add = (caller: Caller, index: number) => Promise<unknown>;
 
-export async function fill(group: Group, client: RemotingClient, size: number): Promise<void> {
+export async function fill(
+  cluster: ProcessCluster,
+  client: RemotingClient,
+  size: number,
+): Promise<void> {
   const step = async (what: string, count: number, add: Add): Promise<void> => {
     const startedMs = performance.now();
-    await repeat(async () => new Caller(client, await group.master()), count, add);
+    await repeat(async () => new Caller(client, await addressOfMaster(cluster)), count, add);
     console.log(`  ${count} ${what}: ${((performance.now() - startedMs) / 1000).toFixed(1)} s`);
   };
   const topics = Array.from({ length: Math.ceil(size / ENTRIES_PER_TOPIC) }, (_, at) => `t-${at}`);
   await step('first message', 1, (caller) => caller.send(OTHERS));
-  await makeTopics(await group.master(), [ORDERS, ...topics]);
+  await makeTopics(await addressOfMaster(cluster), [ORDERS, ...topics]);
   await step('topics with a message', topics.length, (caller, at) => caller.send(`t-${at}`));
   await step('open transaction', 1, (caller) =>
     caller.begin(OTHERS, { CHECK_IMMUNITY_TIME_IN_SECONDS: String(WAIT_SECONDS) }),

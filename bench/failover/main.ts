@@ -2,11 +2,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
-import type { BrokerProcess } from '../../test/processes/broker-process.ts';
+import { listElections } from '../../test/cluster/logged-state.ts';
+import type { ProcessCluster } from '../../test/cluster/process-cluster.ts';
+import type { ProcessServer } from '../../test/cluster/process-server.ts';
 import { cpuSecondsOf, memoryOf } from '../machine.ts';
 import { Caller } from './caller.ts';
 import { fill, ORDERS, OTHERS } from './filling.ts';
-import { countElections, type Group, modes } from './group.ts';
+import { GROUP, MODES, startGroup } from './group.ts';
 
 const USAGE = 'usage: node bench/failover/main.ts [SIZE] [controllers,dledger] [CHECKOUT]';
 const PROBE_MS = 10;
@@ -18,23 +20,22 @@ const IDLE = { ms: 1000, cpuSeconds: 0.3, roundsMax: 60 };
 type Probe = (caller: Caller) => Promise<unknown>;
 
 async function main([size = '1000000', names = 'controllers,dledger', checkout]: string[]) {
-  const chosen = Object.entries(modes).filter(([name]) => names.split(',').includes(name));
+  const chosen = MODES.filter((mode) => names.split(',').includes(mode));
   if (!/^[1-9]\d*$/.test(size) || chosen.length < names.split(',').length) {
     console.error(USAGE);
     process.exit(2);
   }
-  for (const [name, start] of chosen) {
-    console.log(`${name}, size ${size}`);
-    await using stack = new AsyncDisposableStack();
-    const group = await start(stack, checkout);
-    const client = stack.use(new RemotingClient(nodeRuntime(), { callTimeoutMs: 30_000 }));
-    await fill(group, client, Number(size));
-    await untilIdle(group);
-    console.log(await killMaster(group, client));
+  for (const mode of chosen) {
+    console.log(`${mode}, size ${size}`);
+    await using cluster = await startGroup(mode, checkout);
+    await using client = new RemotingClient(nodeRuntime(), { callTimeoutMs: 30_000 });
+    await fill(cluster, client, Number(size));
+    await untilIdle(cluster.brokersOf(GROUP));
+    console.log(await killMaster(cluster, client));
   }
 }
 
-async function untilIdle({ brokers }: Group): Promise<void> {
+async function untilIdle(brokers: readonly ProcessServer[]): Promise<void> {
   for (let round = 0; round < IDLE.roundsMax; round++) {
     const before = sumCpuSeconds(brokers);
     await sleep(IDLE.ms);
@@ -43,17 +44,18 @@ async function untilIdle({ brokers }: Group): Promise<void> {
   console.log('  The brokers are still busy: the figures include other work');
 }
 
-async function killMaster(group: Group, client: RemotingClient): Promise<object> {
-  const address = await group.master();
-  const master = group.brokers.find((broker) => broker.address === address) as BrokerProcess;
-  const replicas = group.brokers.filter((broker) => broker !== master);
+async function killMaster(cluster: ProcessCluster, client: RemotingClient): Promise<object> {
+  await cluster.heal();
+  const brokers = cluster.brokersOf(GROUP);
+  const master = cluster.requireMaster(GROUP);
+  const replicas = brokers.filter((broker) => broker !== master);
   const memory = { masterMiB: mibOf(master), replicasMiB: replicas.map(mibOf) };
-  const [elections, cpuSeconds] = [countElections(group), sumCpuSeconds(replicas)];
-  void master.process.stop('SIGKILL');
+  const [elections, cpuSeconds] = [listElections(brokers).length, sumCpuSeconds(replicas)];
+  void master.kill();
   const times = await timeOutage(replicas.map((one) => new Caller(client, one.address)));
   return {
     ...times,
-    elections: countElections(group) - elections,
+    elections: listElections(brokers).length - elections,
     electionsWhileFilling: elections - 1,
     replicasCpuMs: Math.round((sumCpuSeconds(replicas) - cpuSeconds) * 1000),
     ...memory,
@@ -94,11 +96,11 @@ async function timeOutage(callers: readonly Caller[]): Promise<object> {
   };
 }
 
-function sumCpuSeconds(brokers: readonly BrokerProcess[]): number {
+function sumCpuSeconds(brokers: readonly ProcessServer[]): number {
   return brokers.reduce((sum, { process }) => sum + cpuSecondsOf(process.pid), 0);
 }
 
-function mibOf({ process }: BrokerProcess): number {
+function mibOf({ process }: ProcessServer): number {
   return Math.round(memoryOf(process.pid).anonymousMiB);
 }
 

@@ -13,7 +13,7 @@ import { Namespaces } from './namespaces.ts';
 import { loopback, type Network } from './network.ts';
 import { ProcessServer } from './process-server.ts';
 import { addressesOf, CLIENTS, type RunningCluster, serversOf } from './running-cluster.ts';
-import type { ClusterSpec, GroupSpec, Site } from './spec.ts';
+import type { ClusterSpec, GroupSpec, Settings, Site } from './spec.ts';
 
 export interface ProcessOptions {
   /** Links can be cut, but clients must run in the namespace of the host `CLIENTS`. Needs root. */
@@ -25,7 +25,7 @@ export interface ProcessOptions {
   /** Only for this checkout, on loopback addresses. Needs root. */
   readonly capsOf?: (server: ServerPlan) => Caps | undefined;
   /** By default this one. */
-  readonly checkout?: string;
+  readonly checkout?: string | undefined;
 }
 
 const HEAL_MS = 90_000;
@@ -39,7 +39,7 @@ export class ProcessCluster implements RunningCluster<ProcessServer>, AsyncDispo
   readonly runtime: Runtime;
   /** It gives an address to any other host of a test, too. */
   readonly network: Network;
-  /** For other files of the test, too. With TLS, `ca.pem` has signed the servers' certificate. */
+  /** For other files of the test, too. Its `ca.pem` has signed the servers' certificate. */
   readonly folder: string;
   readonly cut?: (from: string, to: string, isOneWay?: boolean) => Promise<void>;
   readonly #open = new AsyncDisposableStack();
@@ -70,7 +70,7 @@ export class ProcessCluster implements RunningCluster<ProcessServer>, AsyncDispo
     const network = options.hasNamespaces ? new Namespaces() : await loopback();
     const cluster = failed.use(new ProcessCluster(spec, network));
     await cluster.#addServers(options);
-    if (cluster.#hasTls) cluster.#addCertificates();
+    cluster.#addCertificates();
     if (options.hasGroupAddresses) cluster.#addGroupAddresses();
     failed.move();
     return cluster;
@@ -79,6 +79,12 @@ export class ProcessCluster implements RunningCluster<ProcessServer>, AsyncDispo
   /** As clients take them: separated by semicolons. */
   get nameServers(): string {
     return addressesOf(this, 'nameserver').join(';');
+  }
+
+  /** With them, a server of a cluster without TLS accepts it too. */
+  get tlsSettings(): Settings {
+    const { folder } = this;
+    return [`tls.server.certPath=${folder}/server.pem`, `tls.server.keyPath=${folder}/server.key`];
   }
 
   server(name: string): ProcessServer {
@@ -205,7 +211,7 @@ export class ProcessCluster implements RunningCluster<ProcessServer>, AsyncDispo
     writeFileSync(`${folder}/server.pem`, cert);
     writeFileSync(`${folder}/server.key`, key);
     const trust = ['tls.client.authServer=true', `tls.client.trustCertPath=${folder}/ca.pem`];
-    for (const server of servers) server.configure(trust);
+    if (this.#hasTls) for (const server of servers) server.configure(trust);
   }
 
   #addGroupAddresses(): void {

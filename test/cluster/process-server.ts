@@ -9,7 +9,7 @@ import { PORTS, type ServerPlan } from './layout.ts';
 import type { Host } from './network.ts';
 import type { Server } from './running-cluster.ts';
 import { ServerLog } from './server-log.ts';
-import type { Role, Settings, Site } from './spec.ts';
+import { linesOf, type Role, type Settings, type Site } from './spec.ts';
 
 export interface ServerPlace {
   readonly host: Host;
@@ -79,7 +79,7 @@ export class ProcessServer implements Server, AsyncDisposable {
 
   /** For its next start. */
   get settings(): Settings {
-    return Object.entries(this.#options).map(([name, value]) => `${name}=${value}`);
+    return linesOf(this.#options);
   }
 
   /** From its next start on, it also has these settings. */

@@ -38,6 +38,10 @@ export const ADMIN: Credentials = { accessKey: 'admin', secretKey: 'admin-passwo
 /** The user with which its servers sign in to each other. */
 export const SERVERS: Credentials = { accessKey: 'servers', secretKey: 'servers-password' };
 
+export function linesOf(options: Readonly<Record<string, string | number | boolean>>): Settings {
+  return Object.entries(options).map(([name, value]) => `${name}=${value}`);
+}
+
 export function isSecured({ security = 'none' }: ClusterSpec): boolean {
   return security !== 'none';
 }

@@ -86,7 +86,6 @@ export interface Delivered {
   readonly hasFailed?: boolean | undefined;
 }
 
-<<<<<<< HEAD
 /** A reader has read a queue to its end. Nothing of its topic expires or is deleted. */
 export interface Listed {
   readonly type: 'listed';
@@ -95,14 +94,6 @@ export interface Listed {
   readonly place: Place & { readonly offset: number };
   readonly askedMs: number;
   /** One for each offset. In place of a damaged or absent message is a text that is no id. */
-=======
-/** A reader has read a compacted topic from its start. */
-export interface Reread {
-  readonly type: 'reread';
-  readonly topic: string;
-  readonly askedMs: number;
-  /** The newest of each key. */
->>>>>>> ffd302344 (wip)
   readonly ids: readonly string[];
 }
 
@@ -132,6 +123,15 @@ export interface Reported {
   readonly isHealthy?: boolean | undefined;
 }
 
+/** A reader has read a compacted topic from its start. */
+export interface Reread {
+  readonly type: 'reread';
+  readonly topic: string;
+  readonly askedMs: number;
+  /** The newest of each key. */
+  readonly ids: readonly string[];
+}
+
 /** What was done to the cluster. Time limits do not count from `askedMs` until the event. */
 export interface Disturbed {
   readonly type: 'disturbed';
@@ -152,14 +152,11 @@ export type Happening =
   | Subscribed
   | Left
   | Delivered
-<<<<<<< HEAD
   | Listed
-=======
-  | Reread
->>>>>>> ffd302344 (wip)
   | Changed
   | Seen
   | Reported
+  | Reread
   | Disturbed;
 
 export type Timed<T> = T & { readonly atMs: number };

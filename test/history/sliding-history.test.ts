@@ -51,7 +51,9 @@ test('a message is lost when the run ends without it', () => {
 
 test('a rolled back message is unwanted, however late it comes', () => {
   const [send] = stored('m') as [Happening];
-  const { history, rulesAt } = begin(...at(1, send, { type: 'refused', id: 'm', isNotStored: true }));
+  const { history, rulesAt } = begin(
+    ...at(1, send, { type: 'refused', id: 'm', isNotStored: true }),
+  );
   expect(rulesAt(HOUR_MS)).toEqual([]);
   history.add(at(HOUR_MS, got('m', 0)));
   expect(rulesAt(HOUR_MS)).toEqual(['unwanted']);

@@ -77,7 +77,9 @@ test.each(kinds)(
     await using _again = await startContainer(folder, 1, 'broker-a', 'broker-b');
     const isNew = ({ place, atMs }: EventOf<'acknowledged'>): boolean =>
       place?.brokerGroup === 'broker-a' && atMs > backMs;
-    await expect.poll(() => client.acknowledgements().filter(isNew).length, PATIENT).toBeGreaterThan(50);
+    await expect
+      .poll(() => client.acknowledgements().filter(isNew).length, PATIENT)
+      .toBeGreaterThan(50);
     const history = await client.finish();
     expect(describeViolations(check(history))).toEqual([]);
 

@@ -1,57 +1,47 @@
 /** An unmodified Java client and a topic with `message.idempotent=true`, while answers are lost. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Reader } from '../../client/mod.ts';
-import type { BrokerProcess } from '../processes/broker-process.ts';
-import { startBroker, startNameServer } from '../processes/gantry.ts';
+import { PORTS } from '../cluster/layout.ts';
+import { ProcessCluster } from '../cluster/process-cluster.ts';
 import { peer, runMqadmin } from '../processes/java.ts';
 import { LosingRelay } from '../processes/losing-relay.ts';
-import type { Running } from '../processes/running.ts';
-import { Scratch } from '../processes/scratch.ts';
 
-const NAME_SERVER = '127.0.26.2:9876';
-const BROKER = '127.0.26.1:10911';
-/** Where clients look for the broker. */
-const RELAY = '127.0.26.3:10911';
 const MESSAGES = 300;
 
-const scratch = new Scratch();
-let nameServer: Running;
-let broker: BrokerProcess;
+let cluster: ProcessCluster;
+let broker: string;
 let relay: LosingRelay;
 
 beforeAll(async () => {
-  nameServer = await startNameServer(NAME_SERVER, `${scratch.path}/nameserver`);
-  broker = await startBroker({
-    address: BROKER,
-    folder: `${scratch.path}/broker`,
-    nameServer: NAME_SERVER,
-    options: { brokerIP1: '127.0.26.3' },
-  });
-  relay = await LosingRelay.start(RELAY, BROKER);
+  cluster = await ProcessCluster.make({ groups: [{ name: 'a' }] });
+  // Where clients look for the broker.
+  const { address } = cluster.network.host('relay');
+  cluster.server('a0').configure([`brokerIP1=${address}`]);
+  await cluster.heal();
+  broker = cluster.server('a0').address;
+  relay = await LosingRelay.start(`${address}:${PORTS.broker}`, broker);
 });
 
 afterAll(async () => {
   await relay[Symbol.asyncDispose]();
-  await broker.process.stop();
-  await nameServer.stop();
-  scratch[Symbol.dispose]();
+  await cluster[Symbol.asyncDispose]();
 });
 
 function mqadmin(...command: string[]): Promise<string> {
-  return runMqadmin(command, { folder: scratch.path, nameServer: NAME_SERVER });
+  return runMqadmin(command, { folder: cluster.folder, nameServer: cluster.nameServers });
 }
 
 /** Sends with the Java client; returns how often each message is in the topic, except one. */
 async function sendTo(topic: string): Promise<Map<string, number>> {
-  await using client = peer(['client', 'SendOnce', NAME_SERVER, topic, String(MESSAGES)], {
-    folder: scratch.path,
+  await using client = peer(['client', 'SendOnce', cluster.nameServers, topic, String(MESSAGES)], {
+    folder: cluster.folder,
   });
   const [, published = ''] = await client.seen(/published (\w+)/, 240_000);
   const times = new Map<string, number>();
   let last = 0;
   const done = Promise.withResolvers<void>();
   await using _ = await Reader.start({
-    nameServers: NAME_SERVER,
+    nameServers: cluster.nameServers,
     topic,
     startFrom: 'first',
     onMessage: ({ body }) => {
@@ -72,7 +62,7 @@ async function sendTo(topic: string): Promise<Map<string, number>> {
 }
 
 test('mqadmin sets the attribute, and then each message is stored once', async () => {
-  const wish = `updateTopic -b ${BROKER} -t Once -r 4 -w 4 -a +message.idempotent=true`;
+  const wish = `updateTopic -b ${broker} -t Once -r 4 -w 4 -a +message.idempotent=true`;
   expect(await mqadmin(...wish.split(' '))).toContain('success');
   const before = relay.lost;
   const times = await sendTo('Once');
@@ -82,7 +72,7 @@ test('mqadmin sets the attribute, and then each message is stored once', async (
 });
 
 test('without it, the same client stores some messages several times', async () => {
-  expect(await mqadmin('updateTopic', '-b', BROKER, '-t', 'Any', '-r', '4', '-w', '4')).toContain(
+  expect(await mqadmin('updateTopic', '-b', broker, '-t', 'Any', '-r', '4', '-w', '4')).toContain(
     'success',
   );
   const times = await sendTo('Any');

@@ -46,7 +46,10 @@ test('every acknowledged message survives a kill -9 of the broker in the middle 
   await producer.resumed();
   await untilAcknowledged(20_000);
   await producer.stopSending();
-  await using consumer = new JavaClient(`${cluster.folder}/consumer`, { nameServers, producers: [] });
+  await using consumer = new JavaClient(`${cluster.folder}/consumer`, {
+    nameServers,
+    producers: [],
+  });
   expect(describeViolations(check(await consumer.finish(producer.events)))).toEqual([]);
   expect((await cluster.broker()).restarts).toBe(2);
 });

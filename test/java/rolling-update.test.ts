@@ -36,7 +36,9 @@ test('a rolling update pauses no producer and no push consumer for long', async 
   const master = cluster.requireMaster('a');
   const replica = cluster.server(master.name === 'a0' ? 'a1' : 'a0');
   target = replica.host.address;
-  await using client = new JavaClient(`${cluster.folder}/java`, { nameServers: cluster.nameServers });
+  await using client = new JavaClient(`${cluster.folder}/java`, {
+    nameServers: cluster.nameServers,
+  });
   await client.resumed();
   await sleep(SETTLE_MS);
   const steps = [];

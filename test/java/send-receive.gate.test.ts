@@ -1,11 +1,8 @@
 /** The acceptance programs of `clients/` against Gantry, through the unmodified Java client. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { ProcessCluster } from '../cluster/process-cluster.ts';
 import { isAtLeast } from '../form.ts';
-import type { BrokerProcess } from '../processes/broker-process.ts';
-import { startBroker, startNameServer, writeServerCertificate } from '../processes/gantry.ts';
 import { peer } from '../processes/java.ts';
-import type { Running } from '../processes/running.ts';
-import { Scratch } from '../processes/scratch.ts';
 import { JARS, type Release } from './releases.ts';
 
 const features = [
@@ -54,33 +51,21 @@ const features = [
 /** The codes of their requests do not fit into binary headers. */
 const withJsonOnly = ['pop', 'pop-retry'];
 
-const nameServerAddress = '127.0.22.2:9876';
-const scratch = new Scratch();
-let nameServer: Running;
-let broker: BrokerProcess;
+let cluster: ProcessCluster;
 
 beforeAll(async () => {
-  const tls = writeServerCertificate(scratch.path);
-  nameServer = await startNameServer(nameServerAddress, `${scratch.path}/nameserver`, tls);
-  broker = await startBroker({
-    address: '127.0.22.1:10911',
-    folder: `${scratch.path}/broker`,
-    nameServer: nameServerAddress,
-    options: {
-      enablePropertyFilter: true,
-      recallMessageEnable: true,
-      transactionCheckInterval: 5000,
-      traceTopicEnable: true,
-      ...tls,
-    },
-  });
+  const settings = [
+    'enablePropertyFilter=true',
+    'recallMessageEnable=true',
+    'transactionCheckInterval=5000',
+    'traceTopicEnable=true',
+  ];
+  cluster = await ProcessCluster.make({ groups: [{ name: 'broker-a', settings }] });
+  for (const server of cluster.servers) server.configure(cluster.tlsSettings);
+  await cluster.heal();
 });
 
-afterAll(async () => {
-  await broker.process.stop();
-  await nameServer.stop();
-  scratch[Symbol.dispose]();
-});
+afterAll(() => cluster[Symbol.asyncDispose]());
 
 /** One line per feature, as SendReceive prints them. */
 async function outcomes(
@@ -88,8 +73,8 @@ async function outcomes(
   flags: readonly string[],
   release: Release,
 ): Promise<string[]> {
-  const command = ['client', 'SendReceive', nameServerAddress, ...names, '-j', '6', ...flags];
-  await using client = peer(command, { folder: scratch.path, env: { PEER_JARS: JARS[release] } });
+  const command = ['client', 'SendReceive', cluster.nameServers, ...names, '-j', '6', ...flags];
+  await using client = peer(command, { folder: cluster.folder, env: { PEER_JARS: JARS[release] } });
   await client.seen(/\d+ passed, \d+ failed/, 240_000);
   const lines = client.output.split('\n').filter((line) => /^(?:PASS|FAIL) /.test(line));
   console.log(lines.join('\n'));
@@ -115,8 +100,8 @@ test.each(isAtLeast('release') ? runs : runs.slice(0, 2))(
 );
 
 test('every feature of SendReceive is run', async () => {
-  await using list = peer(['client', 'SendReceive', nameServerAddress, 'list'], {
-    folder: scratch.path,
+  await using list = peer(['client', 'SendReceive', cluster.nameServers, 'list'], {
+    folder: cluster.folder,
   });
   const all = (await list.done()).split('\n').filter((line) => /^[a-z0-9-]+$/.test(line));
   expect(all.toSorted()).toEqual([...features, ...withJsonOnly].toSorted());

@@ -48,7 +48,10 @@ test.each(isAtLeast('release') ? peers : peers.slice(-1))(
     const mqadmin = (command: string): Promise<string> => run(command, scratch.path);
 
     await mqadmin(`updateStaticTopic -t ${TOPIC} -qn ${QUEUES} -b broker-a`);
-    await using client = new JavaClient(`${scratch.path}/client`, { nameServers: NAME_SERVER, topic: TOPIC });
+    await using client = new JavaClient(`${scratch.path}/client`, {
+      nameServers: NAME_SERVER,
+      topic: TOPIC,
+    });
     await client.resumed(MOVED_MS);
     await mqadmin(`remappingStaticTopic -t ${TOPIC} -b broker-b`);
     await sleep(1000);
@@ -127,4 +130,3 @@ async function registered(...addresses: readonly string[]): Promise<void> {
   }
   throw new Error(`No name server knows ${addresses.join(' and ')}`);
 }
-

@@ -3,32 +3,28 @@
  * server behind a faulty proxy. The Java client and the gRPC client for Go read them back, while the
  * master dies twice. The last master has a new disk, which has had only the newest messages.
  */
-import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { crc32 } from 'node:zlib';
 import { expect, onTestFailed, test, vi } from 'vitest';
+import { ProcessCluster } from '../cluster/process-cluster.ts';
+import type { ProcessServer } from '../cluster/process-server.ts';
+import { addressesOf } from '../cluster/running-cluster.ts';
+import { linesOf } from '../cluster/spec.ts';
 import { firstSeed } from '../form.ts';
 import { Driver } from '../grpc-clients/driver.ts';
 import { POLLING, Topic } from '../grpc-clients/topic.ts';
-import type { BrokerPlace, BrokerProcess } from '../processes/broker-process.ts';
-import { startController, waitForMaster } from '../processes/controller.ts';
-import { startBroker, startNameServer, startProxy } from '../processes/gantry.ts';
 import { peer } from '../processes/java.ts';
 import { sendFields } from '../processes/message-fields.ts';
 import { Scratch } from '../processes/scratch.ts';
-import { SmallDisk } from '../processes/small-disk.ts';
 import { Wire } from '../processes/wire.ts';
 import { FaultyProxy } from '../s3/faulty-proxy.ts';
 import { startSeaweed } from '../s3/seaweed.ts';
 import { NO_LOCAL_HISTORY, tierOptions } from '../s3/tier-options.ts';
 import { createTopic } from './pending.ts';
 
-const NAME_SERVER = '127.0.198.1:9876';
-const CONTROLLER = '127.0.198.2:9878';
-const PROXY = '127.0.198.3:8081';
-const BROKERS = ['127.0.198.4:10911', '127.0.198.5:10911'];
+const GROUP = 'broker-a';
 const MIB = 1024 * 1024;
 const DISK_BYTES = 32 * MIB;
 const BODY_BYTES = 32 * 1024;
@@ -50,24 +46,26 @@ test('ten disks of messages are read whole and in order, across failovers and a 
   const at = (name: string) => `${scratch.path}/${name}`;
   await using s3 = await startSeaweed(at('s3'));
   using faulty = await FaultyProxy.start(s3, FAULTS);
-  await using _names = await startNameServer(NAME_SERVER, at('names'));
-  await using _controller = startController(CONTROLLER, at('controller'));
-  await using group = new Group({ ...NO_LOCAL_HISTORY, ...tierOptions(s3, faulty.endpoint) });
-  for (const address of BROKERS) await group.start(address, 'new disk');
-  const servers = { nameServer: NAME_SERVER, broker: await group.master() };
-  await using _proxy = await startProxy({
-    address: PROXY,
-    folder: at('proxy'),
-    nameServers: NAME_SERVER,
-  });
-  await using driver = new Driver('go', PROXY, scratch.path, { timeoutSeconds: 30 });
+  const options = { ...NO_LOCAL_HISTORY, ...tierOptions(s3, faulty.endpoint), ...STORE };
+  await using cluster = await ProcessCluster.start(
+    {
+      groups: [{ name: GROUP, replication: 'controllers', brokers: 2, settings: linesOf(options) }],
+      proxies: 1,
+    },
+    { diskBytes: DISK_BYTES },
+  );
+  onTestFailed(() => console.log(cluster.story()));
+  const brokers = addressesOf(cluster, 'broker');
+  const servers = { nameServer: cluster.nameServers, broker: cluster.requireMaster(GROUP).address };
+  const proxy = cluster.server('proxy0').address;
+  await using driver = new Driver('go', proxy, scratch.path, { timeoutSeconds: 30 });
   const topic = await Topic.create(driver, servers, { type: 'FIFO' });
   await prepare(servers.broker, topic.name);
 
   const startMs = performance.now();
-  await send(topic.name, 0, MESSAGES / 2);
-  await group.killMaster('same disk');
-  await send(topic.name, MESSAGES / 2, MESSAGES);
+  await send(brokers, topic.name, 0, MESSAGES / 2);
+  await killMaster(cluster, 'same disk');
+  await send(brokers, topic.name, MESSAGES / 2, MESSAGES);
   const sentMs = performance.now();
 
   writeFileSync(at('pace'), '');
@@ -75,7 +73,7 @@ test('ten disks of messages are read whole and in order, across failovers and a 
     ['client', `${import.meta.dirname}/PacedConsumer.java`, topic.name, at('pace')],
     {
       folder: at('java'),
-      nameServer: NAME_SERVER,
+      nameServer: cluster.nameServers,
     },
   );
   await topic.start('simple', '*');
@@ -87,10 +85,10 @@ test('ten disks of messages are read whole and in order, across failovers and a 
     await vi.waitFor(() => expect(new Set(byJava()).size).toBeGreaterThanOrEqual(count), POLLING);
   };
   await readUntil(MESSAGES / 4);
-  const replaced = await group.killMaster('new disk');
+  const replaced = await killMaster(cluster, 'new disk');
   await readUntil(MESSAGES / 2);
-  await group.killMaster('same disk');
-  expect(await group.master()).toBe(replaced);
+  await killMaster(cluster, 'same disk');
+  expect(cluster.requireMaster(GROUP)).toBe(replaced);
   await readUntil(MESSAGES);
 
   const sent = Array.from({ length: MESSAGES }, (_, number) => describe(bodyOf(number)));
@@ -105,44 +103,18 @@ test('ten disks of messages are read whole and in order, across failovers and a 
   console.log({ messages: MESSAGES, seconds, repeats, ...faulty.requests, ...faulty.faults });
 }, 1_200_000);
 
-class Group implements AsyncDisposable {
-  readonly #options: BrokerPlace['options'];
-  readonly #stack = new AsyncDisposableStack();
-  readonly #members = new Map<string, { disk: SmallDisk; broker: BrokerProcess }>();
-
-  constructor(options: BrokerPlace['options']) {
-    const roles = { enableControllerMode: true, controllerAddr: CONTROLLER };
-    this.#options = { ...options, ...STORE, ...roles, allAckInSyncStateSet: true };
-  }
-
-  async start(address: string, on: 'new disk' | 'same disk'): Promise<void> {
-    const kept = on === 'same disk' ? this.#members.get(address)?.disk : undefined;
-    const disk = kept ?? this.#stack.use(await SmallDisk.make(DISK_BYTES));
-    assert.ok(disk.mounted, 'Expected the right to mount a tmpfs');
-    const place = { address, folder: disk.path, nameServer: NAME_SERVER };
-    const broker = this.#stack.use(await startBroker({ ...place, options: { ...this.#options } }));
-    this.#members.set(address, { disk, broker });
-    onTestFailed(() => console.log(address, broker.process.tail()));
-  }
-
-  /** Waits until both brokers are in sync. */
-  master(): Promise<string> {
-    return waitForMaster(CONTROLLER, 'broker-a', 2);
-  }
-
-  /** Resolves with its address when it is back as a slave. */
-  async killMaster(then: 'new disk' | 'same disk'): Promise<string> {
-    const address = await this.master();
-    await this.#members.get(address)?.broker.process.stop('SIGKILL');
-    assert.notEqual(await waitForMaster(CONTROLLER, 'broker-a', 1), address);
-    await this.start(address, then);
-    await this.master();
-    return address;
-  }
-
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.#stack.disposeAsync();
-  }
+/** Resolves with it when it is back as a replica. */
+async function killMaster(
+  cluster: ProcessCluster,
+  then: 'new disk' | 'same disk',
+): Promise<ProcessServer> {
+  await cluster.heal();
+  const master = cluster.requireMaster(GROUP);
+  await master.kill();
+  await cluster.until(() => (cluster.findMaster(GROUP) ? undefined : 'no other master'));
+  if (then === 'new disk') rmSync(`${master.folder}/store`, { recursive: true });
+  await cluster.heal();
+  return master;
 }
 
 /** A gRPC consumer without an offset would begin with the newest message. */
@@ -156,9 +128,14 @@ async function prepare(master: string, topic: string): Promise<void> {
 }
 
 /** A full disk refuses messages until the uploads have made room, and its master may hand over. */
-async function send(topic: string, from: number, end: number): Promise<void> {
+async function send(
+  brokers: readonly string[],
+  topic: string,
+  from: number,
+  end: number,
+): Promise<void> {
   using stack = new DisposableStack();
-  const wires = await Promise.all(BROKERS.map(async (one) => stack.use(await Wire.connect(one))));
+  const wires = await Promise.all(brokers.map(async (one) => stack.use(await Wire.connect(one))));
   for (let number = from; number < end; number++) {
     const queueId = number % QUEUES.length;
     const i = `__SHARDINGKEY\u0001${queueId}\u0002`;

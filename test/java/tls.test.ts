@@ -1,32 +1,18 @@
 /** RocketMQ's own tool and clients with TLS, on the ports that also accept plain connections. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { BrokerProcess } from '../processes/broker-process.ts';
-import { gantry, startBroker, writeServerCertificate } from '../processes/gantry.ts';
+import { ProcessCluster } from '../cluster/process-cluster.ts';
 import { runMqadmin } from '../processes/java.ts';
-import type { Running } from '../processes/running.ts';
-import { Scratch } from '../processes/scratch.ts';
 
-const nameServerAddress = '127.0.29.2:9876';
-const brokerAddress = '127.0.29.1:10911';
-const scratch = new Scratch();
-let nameServer: Running;
-let broker: BrokerProcess;
+let cluster: ProcessCluster;
 
 beforeAll(async () => {
-  const options = writeServerCertificate(scratch.path);
+  cluster = await ProcessCluster.make({ groups: [{ name: 'a' }] });
   // The name server has no settings for TLS.
-  const at = ['bindAddress=127.0.29.2', `kvConfigPath=${scratch.path}/kvConfig.json`];
-  nameServer = gantry(['nameserver', ...at]);
-  await nameServer.seen(/Ready/, 30_000);
-  const place = { address: brokerAddress, folder: scratch.path, nameServer: nameServerAddress };
-  broker = await startBroker({ ...place, options: { ...options, useTLS: true } });
+  cluster.server('a0').configure([...cluster.tlsSettings, 'useTLS=true']);
+  await cluster.heal();
 });
 
-afterAll(async () => {
-  await broker.process.stop();
-  await nameServer.stop();
-  scratch[Symbol.dispose]();
-});
+afterAll(() => cluster[Symbol.asyncDispose]());
 
 test.each([
   ['by TLS', '-Dtls.enable=true'],
@@ -34,8 +20,9 @@ test.each([
 ])('a topic is made, and a message sent to it, %s', async (_how, setting) => {
   const env = { PEER_JAVA: `-Xmx128m -XX:TieredStopAtLevel=1 ${setting}` };
   const mqadmin = (...words: string[]): Promise<string> =>
-    runMqadmin([...words, '-n', nameServerAddress], { folder: scratch.path, env });
-  const made = await mqadmin('updateTopic', '-b', brokerAddress, '-t', 'Secret');
-  expect(made).toContain(`create topic to ${brokerAddress} success`);
+    runMqadmin([...words, '-n', cluster.nameServers], { folder: cluster.folder, env });
+  const { address } = cluster.server('a0');
+  const made = await mqadmin('updateTopic', '-b', address, '-t', 'Secret');
+  expect(made).toContain(`create topic to ${address} success`);
   expect(await mqadmin('sendMessage', '-t', 'Secret', '-p', 'hello')).toContain('SEND_OK');
 });

@@ -12,14 +12,14 @@ import { parseArgs } from 'node:util';
 import { CONTAINED } from '../../runtime/mod.ts';
 import { Prng } from '../../simulation/mod.ts';
 import { setup as build } from '../built.ts';
-import { Running } from '../processes/running.ts';
-import { type Columns, markdownTable, reportTo, runName } from '../report.ts';
 import { targetIn } from '../chaos/group.ts';
 import { type ProcessFaultName, processFaults } from '../cluster/process-faults.ts';
 import { CLIENTS, serversOf } from '../cluster/running-cluster.ts';
 import { findOpenDebts } from '../history/checker.ts';
 import { HistoryFile } from '../history/history-file.ts';
 import { SlidingHistory } from '../history/sliding-history.ts';
+import { Running } from '../processes/running.ts';
+import { type Columns, markdownTable, reportTo, runName } from '../report.ts';
 import { type Addresses, DELIVERY_MS_MAX } from './clients.ts';
 import {
   describeFiles,
@@ -92,7 +92,7 @@ summarize();
 async function soak(): Promise<void> {
   await load.seen(/^started$/m);
   const endMs = performance.now() + minutes * 60_000;
-  for (let judgedMs = performance.now(); performance.now() < endMs; ) {
+  for (let judgedMs = performance.now(); performance.now() < endMs;) {
     await sleep(random.between(...CALM_MS));
     collectLogs();
     requireRunning();

@@ -162,15 +162,20 @@ function pair() {
   names.start(nameServerProgram(names));
   const runtime = simulation.host('client').boot();
   const connect = () => new RemotingClient(runtime);
-  const { GET_MAX_OFFSET, SEND_MESSAGE } = brokerRequests;
+  const { GET_MAX_OFFSET, PULL_MESSAGE, SEND_MESSAGE } = brokerRequests;
   return {
     simulation,
     one: simulation.host('one'),
     other: simulation.host('other'),
-    send: async ({ name }: Host) => {
+    send: async ({ name }: Host, body = '.'.repeat(5000)) => {
       const fields = SEND_MESSAGE.request.encode(sendHeader());
-      const request = { code: SEND_MESSAGE.code, fields, body: Buffer.alloc(5000) };
+      const request = { code: SEND_MESSAGE.code, fields, body: Buffer.from(body) };
       return (await simulation.settle(connect().call(`${name}:10911`, request))).code;
+    },
+    bodiesOf: async ({ name }: Host) => {
+      const reply = connect().request(`${name}:10911`, PULL_MESSAGE, { header: pullHeader() });
+      const records = decodeRecords((await simulation.settle(reply)).body);
+      return Array.from(records, ({ body }) => String(body));
     },
     endOf: async ({ name }: Host) => {
       const request = { header: { topic: 'orders', queueId: 0 } };
@@ -285,6 +290,31 @@ test('a former SYNC_MASTER cuts what it wrote while it went on alone, and follow
   await start(one, asSlave);
   expect(await endOf(one)).toBe(1);
 });
+
+test.each([
+  ['waits for its slave', 2, false],
+  ['does not wait', 1, true],
+])(
+  'a master that %s is replaced by hand, and returns as a slave with the same messages',
+  async (_, copies, acknowledgesAlone) => {
+    const { bodiesOf, one, other, send, simulation, start } = pair();
+    const readable = [...asSlave, 'slaveReadEnable=true'];
+    const timeouts = ['slaveTimeout=300', 'syncFlushTimeout=300'];
+    await start(one, ['brokerRole=SYNC_MASTER', `inSyncReplicas=${copies}`, ...timeouts]);
+    await start(other, asSlave);
+    expect(await send(one, 'copied')).toBe(0);
+    await simulation.run(1000);
+    simulation.network.partition('one', 'other');
+    expect((await send(one, 'missed')) === 0).toBe(acknowledgesAlone);
+    for (const host of [one, other]) host.kill();
+    simulation.network.heal();
+    await start(other, []);
+    expect(await send(other, 'new')).toBe(0);
+    await start(one, readable);
+    expect(await bodiesOf(other)).toEqual(['copied', 'new']);
+    expect(await bodiesOf(one)).toEqual(['copied', 'new']);
+  },
+);
 
 test('a master prepares no replica of another group', () =>
   withBroker([], async ({ ask }) => {

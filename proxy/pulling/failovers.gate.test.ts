@@ -2,39 +2,56 @@
 import { expect, test } from 'vitest';
 import { Admin } from '../../client/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { unmetDemands } from '../checks/liveness.ts';
-import { GrpcClient } from '../clients/grpc-client.ts';
-import { ElectedGroup } from '../clusters/elected-group.ts';
-import { codeOf, GROUP, message, pull, send, TOPIC } from '../clusters/proxied-cluster.ts';
-import { proxyProgram } from '../clusters/servers.ts';
-import { injectFaultsEverywhere } from '../faults/fault-injector.ts';
-import { replay, seeds } from '../seeds.ts';
+import { unmetDemands } from '../../simulation/checks/liveness.ts';
+import { GrpcClient } from '../../simulation/clients/grpc-client.ts';
+import {
+  codeOf,
+  GROUP,
+  message,
+  pull,
+  send,
+  TOPIC,
+} from '../../simulation/clusters/proxied-cluster.ts';
+import { SMALL_FILES } from '../../simulation/clusters/servers.ts';
+import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
+import { injectFaults } from '../../simulation/faults/fault-injector.ts';
+import { replay, seeds } from '../../simulation/seeds.ts';
+import { serversOf } from '../../test/cluster/running-cluster.ts';
 
 const SEEDS = seeds({ quick: 1, gate: 2, search: 50 });
-const settings = ['mappedFileSizeTimerLog=52000', 'cleanFileForciblyEnable=false'];
 
-async function createTopic({ simulation }: ElectedGroup): Promise<void> {
-  await simulation.run(3000);
-  const admin = Admin.start(simulation.host('admin').boot(), { nameServers: 'names:9876' });
+async function startCluster(seed: number): Promise<SimulatedCluster> {
+  const settings = [...SMALL_FILES, 'slaveTimeout=300', 'controllerHeartBeatTimeoutMills=1000'];
+  const cluster = new SimulatedCluster(
+    { groups: [{ name: 'group', replication: 'controllers', settings }], proxies: 1 },
+    { seed },
+  );
+  const { runtime, simulation } = cluster;
+  await simulation.settle(cluster.heal());
+  await simulation.run(1000);
+  const admin = Admin.start(runtime, { nameServers: 'names0:9876' });
   const attributes = { 'message.type': 'NORMAL' };
   await simulation.settle(
     admin.putTopic({ topic: TOPIC.name, readQueues: 1, writeQueues: 1, attributes }),
   );
   await simulation.run(1000);
+  return cluster;
 }
 
 /** Kills the master, whichever it is, and then injects faults at random. */
-async function failOver({ brokers, simulation }: ElectedGroup): Promise<void> {
+async function failOver(cluster: SimulatedCluster): Promise<void> {
+  const { simulation } = cluster;
+  const brokers = serversOf(cluster, 'broker').map(({ host }) => host);
   for (const host of brokers) {
     await simulation.run(1500);
     host.kill();
     await simulation.run(2000);
     host.restart();
   }
-  await injectFaultsEverywhere({
+  await injectFaults({
     simulation,
     hosts: brokers,
-    clients: ['names'],
+    clients: ['names0'],
     always: ['kill', 'pause'],
     sometimes: ['reset', 'partition', 'isolation', 'slow disk'],
     durationMs: 6000,
@@ -44,14 +61,9 @@ async function failOver({ brokers, simulation }: ElectedGroup): Promise<void> {
 test.each(SEEDS)(
   'a gRPC consumer that goes on from its committed offset misses nothing (seed %d)',
   async (seed) => {
-    const group = new ElectedGroup(seed, settings, () => undefined);
-    const { simulation } = group;
-    await createTopic(group);
-    const proxy = simulation.host('proxy');
-    proxy.start(proxyProgram(proxy, ['namesrvAddr=names:9876'], () => undefined));
-    await simulation.run(500);
-    const runtime = simulation.host('application').boot();
-    const connect = (id: string) => GrpcClient.connect(runtime, { host: 'proxy', port: 8081 }, id);
+    const cluster = await startCluster(seed);
+    const { runtime, simulation } = cluster;
+    const connect = (id: string) => GrpcClient.connect(runtime, { host: 'proxy0', port: 8081 }, id);
     const own = { group: GROUP, messageQueue: { topic: TOPIC, broker: { name: 'group' } } };
     const sent: string[] = [];
     /** By offset. */
@@ -87,7 +99,7 @@ test.each(SEEDS)(
     };
     const producing = connect('producer').then(produce);
     void connect('consumer').then(consume);
-    await failOver(group);
+    await failOver(cluster);
     isSending = false;
     await simulation.settle(producing);
     const isMet = () => sent.every((id) => seen.includes(id));

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { assert } from '../../runtime/mod.ts';
-import type { LogOffset } from '../../store/mod.ts';
+import { Prng } from '../../simulation/mod.ts';
+import { seeds } from '../../simulation/seeds.ts';
 import { DrivenStore } from '../../test/stores/driven-store.ts';
-import { Prng } from '../core/prng.ts';
-import { seeds } from '../seeds.ts';
+import type { LogOffset } from '../mod.ts';
 
 interface Stored {
   readonly line: string;

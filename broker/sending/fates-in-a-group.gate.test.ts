@@ -11,12 +11,14 @@ import {
 } from '../../protocol/mod.ts';
 import { type Outgoing, RemotingClient } from '../../remoting/mod.ts';
 import { NetworkError, type Runtime, sleep } from '../../runtime/mod.ts';
+import { SMALL_FILES } from '../../simulation/clusters/servers.ts';
+import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
+import { isExpected } from '../../simulation/faults/expected-exits.ts';
+import { injectFaults } from '../../simulation/faults/fault-injector.ts';
+import type { Host } from '../../simulation/mod.ts';
+import { replay, seeds } from '../../simulation/seeds.ts';
+import { serversOf } from '../../test/cluster/running-cluster.ts';
 import { sendHeader } from '../../test/fakes/broker-world.ts';
-import { TOPIC } from '../clients/clients.ts';
-import { ElectedGroup } from '../clusters/elected-group.ts';
-import { injectFaultsEverywhere } from '../faults/fault-injector.ts';
-import type { Host } from '../host.ts';
-import { replay, seeds } from '../seeds.ts';
 
 type Header = Parameters<typeof sendHeader>[0];
 
@@ -54,7 +56,7 @@ function request(
 ): Outgoing {
   return {
     code: row.code,
-    fields: row.request.encode(sendHeader({ topic: TOPIC, ...header })),
+    fields: row.request.encode(sendHeader(header)),
     body,
   };
 }
@@ -102,15 +104,25 @@ async function live(seed: number) {
   const refusals: Refusal[] = [];
   let count = 0;
   const nextName = () => `message-${count++}!`;
-  const settings = [`minInSyncReplicas=${1 + (seed % 2)}`, `slaveTimeout=${seed % 3 ? 5000 : 300}`];
-  const { brokers, simulation } = new ElectedGroup(seed, settings, (runtime, broker) => {
-    void keepSending(runtime, broker, { nextName, refusals });
-  });
-  await simulation.run(3000);
-  await injectFaultsEverywhere({
+  const settings = [
+    ...SMALL_FILES,
+    'controllerHeartBeatTimeoutMills=1000',
+    `minInSyncReplicas=${1 + (seed % 2)}`,
+    `slaveTimeout=${seed % 3 ? 5000 : 300}`,
+  ];
+  const cluster = new SimulatedCluster(
+    { groups: [{ name: 'a', replication: 'controllers', settings }], nameServers: 0 },
+    { seed, hostOptionsOf: () => ({ mayDieOf: isExpected }) },
+  );
+  const { runtime, simulation } = cluster;
+  await simulation.settle(cluster.heal());
+  const servers = serversOf(cluster, 'broker');
+  for (const { address } of servers) void keepSending(runtime, address, { nextName, refusals });
+  const brokers = servers.map(({ host }) => host);
+  await injectFaults({
     simulation,
     hosts: brokers,
-    clients: ['c0', 'c1', 'c2'],
+    clients: ['controller0'],
     always: ['pause', 'partition'],
     sometimes: ['kill', 'reset', 'isolation', 'slow disk', 'full disk'],
     durationMs: 8000,

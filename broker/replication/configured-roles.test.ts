@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { type Broker, startBroker } from '../../broker/mod.ts';
 import { loadConfig } from '../../config/mod.ts';
 import { nameServerSchema, startNameServer } from '../../nameserver/mod.ts';
 import { haRuntimeInfo } from '../../protocol/bodies/mod.ts';
@@ -11,9 +10,10 @@ import {
 } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { makeDurableFolder, type Runtime, sleep } from '../../runtime/mod.ts';
+import { simulated } from '../../simulation/mod.ts';
 import { brokerConfig, pullHeader, sendHeader } from '../../test/fakes/broker-world.ts';
 import { COMPACTING, put, readKeys, rollLog, setTopic } from '../../test/stores/compacted-world.ts';
-import { simulated } from '../simulation.ts';
+import { type Broker, startBroker } from '../mod.ts';
 
 type Requests = typeof brokerRequests;
 

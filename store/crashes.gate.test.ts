@@ -4,14 +4,22 @@
  * batches. In some seeds the index is gone at some starts; keys are then checked once it is
  * rebuilt.
  */
+import { describe, expect, test } from 'vitest';
 import {
   decodeRecord,
   decodeRecords,
   encodeBatch,
   messagesIn,
   WHOLE_BATCH,
-} from '../../protocol/mod.ts';
-import { assert, makeDurableFolder, type Runtime, replaceFile, sleep } from '../../runtime/mod.ts';
+} from '../protocol/mod.ts';
+import { assert, makeDurableFolder, type Runtime, replaceFile, sleep } from '../runtime/mod.ts';
+import { brokenPromises, type Placed } from '../simulation/checks/lost-messages.ts';
+import { forbidGlobals } from '../simulation/core/forbidden-globals.ts';
+import { isExpected } from '../simulation/faults/expected-exits.ts';
+import { injectFaults } from '../simulation/faults/fault-injector.ts';
+import type { Trouble } from '../simulation/faults/faults.ts';
+import { Prng, Simulation } from '../simulation/mod.ts';
+import { replay, seeds, slices } from '../simulation/seeds.ts';
 import {
   Append,
   Appended,
@@ -20,14 +28,7 @@ import {
   QueueQuery,
   QueueRead,
   type StoreOptions,
-} from '../../store/mod.ts';
-import { brokenPromises, type Placed } from '../checks/lost-messages.ts';
-import { forbidGlobals } from '../core/forbidden-globals.ts';
-import { Prng } from '../core/prng.ts';
-import { isExpected } from '../faults/expected-exits.ts';
-import { injectFaults } from '../faults/fault-injector.ts';
-import type { Trouble } from '../faults/faults.ts';
-import { Simulation } from '../simulation.ts';
+} from './mod.ts';
 
 const TOPIC = 'orders';
 const BATCH_TOPIC = 'batches';
@@ -40,26 +41,13 @@ const TOPICS = {
 const ROOT = '/data/store';
 const DURATION_MS = 4_000;
 
-export interface StorePlan {
-  readonly seed: number;
+const sometimes: readonly Trouble[] = ['kill', 'full disk', 'slow disk', 'pause'];
+
+interface Plan {
   readonly flushMode: StoreOptions['flushMode'];
-  /** What happens in every seed, and what in some. */
   readonly always: readonly Trouble[];
-  readonly sometimes?: readonly Trouble[];
   /** The disk says it has synced and has not. */
   readonly syncsNothing?: boolean;
-}
-
-export interface StoreOutcome {
-  /** Broken promises, each as a sentence. */
-  readonly broken: readonly string[];
-  readonly confirmed: number;
-  readonly starts: number;
-  readonly happened: readonly Trouble[];
-  readonly simulatedMs: number;
-  readonly fingerprint: string;
-  /** The end of the history, for a report. */
-  readonly lines: readonly string[];
 }
 
 /** The confirmed messages and counters, kept across restarts. */
@@ -78,10 +66,56 @@ interface Load {
   readonly losesIndex: boolean;
 }
 
-export async function storeAndCrash(plan: StorePlan): Promise<StoreOutcome> {
+const durable: Plan = { flushMode: 'SYNC_FLUSH', always: ['power cut'] };
+const MANY = { quick: 10, gate: 50, search: 2000 };
+const rules = [
+  { rule: 'after a sync is there at every later start', plan: durable, counts: MANY },
+  {
+    // A sync that fails ends the process; the next one must not trust what it can read.
+    rule: 'is there although syncs failed before',
+    plan: { ...durable, always: ['power cut', 'failing syncs'] },
+    counts: MANY,
+  },
+  {
+    rule: 'after a write survives the process',
+    plan: { flushMode: 'ASYNC_FLUSH', always: ['kill'] },
+    counts: { quick: 5, gate: 25, search: 1000 },
+  },
+] as const;
+
+describe.each(rules)('what a store confirmed $rule', ({ counts, plan }) => {
+  test.each(slices(counts, 25))('seeds %s', async (_, slice) => {
+    const total = { confirmed: 0, starts: 0 };
+    for (const seed of slice) {
+      const { broken, confirmed, starts } = await run(seed, plan);
+      expect(broken.slice(0, 5), replay(seed)).toEqual([]);
+      total.confirmed += confirmed.length;
+      total.starts += starts;
+    }
+    expect(Math.min(total.confirmed, total.starts)).toBeGreaterThan(slice.length);
+  });
+});
+
+test('one seed, one history', async () => {
+  for (const seed of seeds({ quick: 1, gate: 3, search: 3 })) {
+    expect((await run(seed, durable)).fingerprint).toBe((await run(seed, durable)).fingerprint);
+  }
+});
+
+test('the checker can tell: a disk that does not sync loses messages', async () => {
+  const broken: string[] = [];
+  for (const seed of [1, 2, 3, 4, 5]) {
+    // On such a disk the store may also refuse to start, which says nothing about the checker.
+    const outcome = await run(seed, { ...durable, syncsNothing: true }).catch(() => undefined);
+    broken.push(...(outcome?.broken ?? []));
+  }
+  expect(broken).not.toEqual([]);
+});
+
+async function run(seed: number, plan: Plan) {
   using _ = forbidGlobals();
-  const swarm = new Prng(plan.seed).stream('swarm');
-  const simulation = new Simulation(plan.seed, { eventsATurn: 64 });
+  const swarm = new Prng(seed).stream('swarm');
+  const simulation = new Simulation(seed, { eventsATurn: 64 });
   const syncsNothing = plan.syncsNothing === true;
   const host = simulation.host('store', { disk: { syncsNothing }, mayDieOf: isExpected });
   const ledger: Ledger = { confirmed: [], broken: [], starts: 0, appends: 0 };
@@ -89,35 +123,27 @@ export async function storeAndCrash(plan: StorePlan): Promise<StoreOutcome> {
     queues: swarm.between(1, 4),
     appendsMax: swarm.pick([1, 3, 12]),
     bodyBytesMax: swarm.pick([50, 500, 6_000]),
-    losesIndex: new Prng(plan.seed).stream('index').below(3) === 0,
+    losesIndex: new Prng(seed).stream('index').below(3) === 0,
   };
   const options = drawOptions(swarm, plan);
   host.start((runtime) => work(runtime, options, load, ledger));
-  const happened = await injectFaults({
+  await injectFaults({
     simulation,
-    host,
-    peers: [],
+    hosts: [host],
+    clients: [],
     always: plan.always,
-    sometimes: plan.sometimes ?? [],
+    sometimes,
     durationMs: DURATION_MS,
   });
   if (plan.always.includes('power cut')) host.crash();
   else host.kill();
   if (!host.isRunning) host.restart();
   await simulation.run(300);
-  return {
-    broken: ledger.broken,
-    confirmed: ledger.confirmed.length,
-    starts: ledger.starts,
-    happened,
-    simulatedMs: simulation.nowMs,
-    fingerprint: simulation.history.fingerprint,
-    lines: simulation.history.lines,
-  };
+  return { ...ledger, fingerprint: simulation.history.fingerprint };
 }
 
 /** Small files, so that logs, queues and indexes roll. */
-function drawOptions(prng: Prng, { flushMode }: StorePlan): StoreOptions {
+function drawOptions(prng: Prng, { flushMode }: Plan): StoreOptions {
   return {
     ...defaultStoreOptions,
     folder: ROOT,

@@ -4,7 +4,7 @@ import { assert, beforeAll, expect, test } from 'vitest';
 import { decodeRecords, PROPERTY, parseProperties, TIMER_TOPIC } from '../protocol/mod.ts';
 import { FatalError } from '../runtime/mod.ts';
 import { STORE } from '../simulation/clusters/servers.ts';
-import { type ModeName, modeNames } from '../simulation/life/modes.ts';
+import { type ModeName, replicatedModes } from '../simulation/life/modes.ts';
 import type { Host } from '../simulation/mod.ts';
 import { Group } from '../test/fakes/group-world.ts';
 import { byForm, firstSeed } from '../test/form.ts';
@@ -122,7 +122,9 @@ async function readAfter(
 ) {
   const world = new World(seed, undefined, []);
   world.enter(
-    modeNames[Math.floor(seed / (FILES.length * MOMENTS.length)) % modeNames.length] as ModeName,
+    replicatedModes[
+      Math.floor(seed / (FILES.length * MOMENTS.length)) % replicatedModes.length
+    ] as ModeName,
   );
   await world.fill();
   const host = world.master;
@@ -197,7 +199,7 @@ test.each(byForm({ quick: [], gate: [1], search: [1, 2, 3] }))(
   },
 );
 
-test.each(modeNames.slice(0, byForm({ quick: 1, gate: 3 })))(
+test.each(replicatedModes.slice(0, byForm({ quick: 1, gate: 3 })))(
   'a key that nobody reads outlives damage on one disk after the other: %s',
   async (mode) => {
     const world = new World(1, undefined, []);

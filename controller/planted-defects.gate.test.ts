@@ -1,11 +1,23 @@
 /** Each rule that controllers must keep is broken once. */
 import { expect, test } from 'vitest';
 import { Failure } from '../protocol/mod.ts';
-import { brokenBy, type Defect, SEARCH_MS_MAX } from '../simulation/scenarios/planted-defects.ts';
+import { liveWholeLife } from '../simulation/life/life.ts';
 import { replace } from '../test/planted-defects.ts';
 import { BrokerGroups } from './broker-groups.ts';
 import type { BrokerGroup, Command } from './commands.ts';
 import { MasterElection } from './master-election.ts';
+
+interface Defect {
+  readonly defect: string;
+  /** What a life says of it. */
+  readonly found: string;
+  /** A seed that finds it. Changes elsewhere may move the defect to a later one. */
+  readonly seed: number;
+  /** Returns what removes the defect. */
+  readonly plant: () => Disposable;
+}
+
+const ATTEMPTS = 30;
 
 const defects: readonly Defect[] = [
   {
@@ -26,7 +38,7 @@ const defects: readonly Defect[] = [
   {
     defect: 'an election does not begin an epoch',
     found: 'an epoch has one master',
-    seed: 1,
+    seed: 5,
     plant: afterwards('elect-master', (group, { masterEpoch }) => ({
       ...group,
       masterEpoch: Math.max(1, masterEpoch),
@@ -35,7 +47,7 @@ const defects: readonly Defect[] = [
   {
     defect: 'an election takes epochs back',
     found: 'epochs never fall',
-    seed: 1,
+    seed: 3,
     plant: afterwards('elect-master', (group) => ({ ...group, syncStateSetEpoch: 0 })),
   },
   {
@@ -50,7 +62,7 @@ const defects: readonly Defect[] = [
   {
     defect: 'a replica that is not in sync is elected',
     found: 'a new master was in sync',
-    seed: 6,
+    seed: 7,
     plant: () =>
       replace(MasterElection.prototype, 'choose', (choose) => (situation, occasion) => {
         const choice = choose(situation, occasion);
@@ -70,13 +82,16 @@ const defects: readonly Defect[] = [
   },
 ];
 
-test.each(defects)(
-  'the simulation finds: $defect',
-  async (defect) => {
-    expect(await brokenBy(defect)).toContain(defect.found);
-  },
-  SEARCH_MS_MAX,
-);
+test.each(defects)('a life finds: $defect', async ({ defect, found, plant, seed: known }) => {
+  using _ = plant();
+  let violation = '';
+  for (let seed = known; seed < known + ATTEMPTS && !violation.includes(found); seed++) {
+    const life = await liveWholeLife(seed, ['many faults at once'], { features: [] });
+    violation = life.violation ?? '';
+    if (seed !== known) console.log(`Seed ${seed}, ${defect}: ${violation}`);
+  }
+  expect(violation).toContain(found);
+});
 
 /** Controllers carry out another command than they agreed on. */
 function beforehand<K extends Command['kind']>(

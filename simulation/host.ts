@@ -55,6 +55,8 @@ export class Host {
   readonly wallClock: WallClock;
   /** Processor time for what `metering.ts` counts; may be changed while the host runs. */
   readonly prices = { recordUs: 0, keyUs: 0 };
+  /** Whether a fault has ever taken data from it, such as a power cut or damage. */
+  mayHaveLostData = false;
   /** A contained error is still a bug, so by default it fails the simulation. */
   onContained = (error: unknown): void => this.#world.fail(error);
   readonly #world: World;
@@ -87,6 +89,11 @@ export class Host {
   /** What is wrong with its disk; may be changed while the host runs. */
   get diskFaults(): DiskFaults {
     return this.#disk.faults;
+  }
+
+  /** How often its disk has begun to refuse writes for lack of space. */
+  get overflows(): number {
+    return this.#disk.overflows;
   }
 
   /** What its files take on the disk at the root. */
@@ -173,6 +180,7 @@ export class Host {
   replaceDisk(snapshot?: StoredFolder): void {
     assert(!this.isRunning, 'no process on a disk that is replaced');
     this.#disk.restore(snapshot);
+    this.mayHaveLostData = true;
     this.#note(snapshot === undefined ? 'gets an empty disk' : 'gets a copied disk');
   }
 
@@ -211,12 +219,14 @@ export class Host {
   flipBit(path: string, position: number, bit = 0): void {
     this.#note(`has a flipped bit at ${position} of ${path}`);
     this.#disk.requireFile(path).flipBit(position, bit);
+    this.mayHaveLostData = true;
   }
 
   /** A read that touches these bytes fails, until they are written again. */
   failReads(path: string, position: number, bytes: number): void {
     this.#note(`cannot read ${bytes} bytes at ${position} of ${path}`);
     this.#disk.requireFile(path).failReads(position, bytes);
+    this.mayHaveLostData = true;
   }
 
   #boot(): { runtime: Runtime; process: Process } {
@@ -260,6 +270,7 @@ export class Host {
     if (!machineDies) return;
     this.#machine.isUp = false;
     this.#disk.crash();
+    this.mayHaveLostData = true;
     this.#note('loses power');
   }
 

@@ -5,7 +5,7 @@ import { RemotingClient, signing } from '../../remoting/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
 import { Cluster, ONE_CONTROLLER } from '../../simulation/life/cluster.ts';
 import { GroupClient } from '../../simulation/life/group-client.ts';
-import { type ModeName, modeNames } from '../../simulation/life/modes.ts';
+import { type ModeName, replicatedModes } from '../../simulation/life/modes.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { seeds } from '../../simulation/seeds.ts';
 
@@ -103,7 +103,7 @@ class MixedGroup extends Cluster {
   }
 }
 
-const LIVES = modeNames.flatMap((mode) =>
+const LIVES = replicatedModes.flatMap((mode) =>
   seeds({ quick: 1, gate: 3, search: 100 }).map((seed) => [mode, seed] as const),
 );
 

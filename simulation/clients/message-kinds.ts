@@ -39,7 +39,7 @@ const QUEUES = 2;
 /** How far the clocks of two processes may differ. */
 const SKEW_MS = 5;
 
-export const kinds = [
+const kinds = [
   'plain',
   'delayed',
   'timed',

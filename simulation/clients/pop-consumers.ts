@@ -1,10 +1,8 @@
 /**
- * Producers and two POP groups, a plain and an ordered one, that acknowledge, forget and hand back
- * messages at random. They record every violated guarantee.
+ * A POP group, plain or ordered, that acknowledges, forgets and hands back messages at random. It
+ * records every violated guarantee.
  */
-import { RemotingClient } from '../../remoting/mod.ts';
 import { NetworkError, type Runtime, sleep } from '../../runtime/mod.ts';
-import { send } from './clients.ts';
 import { type Call, PopClient, type PopFields, type PoppedMessage } from './pop-client.ts';
 
 const INVISIBLE_MS = 1500;
@@ -101,34 +99,6 @@ export class PopGroup {
       this.#invisible.delete(message.text);
       await popClient.change(message, random.below(300));
     }
-  }
-}
-
-export class PopConsumers {
-  readonly groups: readonly PopGroup[] = [new PopGroup(false), new PopGroup(true)];
-  /** Bodies of the acknowledged messages. */
-  readonly sent: string[] = [];
-
-  get broken(): string[] {
-    return this.groups.flatMap(({ broken }) => broken);
-  }
-
-  start(runtime: Runtime, broker: string): void {
-    const load = { broker, queues: 2, senders: 1, bodyBytesMax: 1, pauseMs: 100, name: broker };
-    send(runtime, load, ({ body }) => this.sent.push(body));
-    for (const group of [...this.groups, ...this.groups]) {
-      const client = new RemotingClient(runtime, { callTimeoutMs: 2000, connectTimeoutMs: 200 });
-      void group.consume(runtime, (request) => client.call(broker, request));
-    }
-  }
-
-  /** Whether both groups have finished the first `count` messages. */
-  haveFinished(count: number): boolean {
-    const wanted = this.sent.slice(0, count);
-    return (
-      wanted.length === count &&
-      this.groups.every(({ finished }) => wanted.every((text) => finished.has(text)))
-    );
   }
 }
 

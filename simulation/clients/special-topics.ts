@@ -42,7 +42,7 @@ export async function createSpecialTopics(
 }
 
 /** All queues are on this broker. */
-function mappingOf(bname: string, queues: number): Buffer {
+export function mappingOf(bname: string, queues: number): Buffer {
   const part = {
     gen: 0,
     bname,

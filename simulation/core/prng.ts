@@ -64,3 +64,8 @@ export class Prng {
     return item;
   }
 }
+
+export function shuffled<T>(prng: Prng, all: readonly T[]): T[] {
+  const left = [...all];
+  return all.flatMap(() => left.splice(prng.below(left.length), 1));
+}

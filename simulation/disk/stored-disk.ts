@@ -42,6 +42,9 @@ export class StoredDisk {
   readonly bandwidth: Bandwidth;
   readonly cache = new PageCache();
   readonly locks = new Map<StoredNode, Process>();
+  /** How often it has begun to refuse writes for lack of space. */
+  overflows = 0;
+  #isOverflowing = false;
   #root = new StoredFolder();
   readonly #volumes: Volumes;
   #bootId: string;
@@ -92,9 +95,10 @@ export class StoredDisk {
   /** Takes a page that is free, or throws. */
   takePage(path: string): void {
     const volume = this.#volumes.of(path);
-    if (this.#freeBytesOf(volume) < PAGE_BYTES) {
-      throw new DiskError('NoSpace', `Cannot write ${path}: the disk is full`);
-    }
+    const isFull = this.#freeBytesOf(volume) < PAGE_BYTES;
+    if (isFull && !this.#isOverflowing) this.overflows++;
+    this.#isOverflowing = isFull;
+    if (isFull) throw new DiskError('NoSpace', `Cannot write ${path}: the disk is full`);
     volume.usedPages++;
   }
 

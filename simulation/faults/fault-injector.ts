@@ -3,12 +3,16 @@
  * all, because a run with few kinds tests those more deeply.
  */
 
-import type { Prng } from '../core/prng.ts';
 import type { Host } from '../host.ts';
 import type { Simulation } from '../simulation.ts';
-import { faults, type Target, type Trouble } from './faults.ts';
+import { faults, type Trouble } from './faults.ts';
 
-interface Kinds {
+export interface Troubles {
+  readonly simulation: Simulation;
+  /** Each gets its own faults, at the same time as the others. */
+  readonly hosts: readonly Host[];
+  /** Machines without faults of their own, which may be cut off from those hosts. */
+  readonly clients: readonly string[];
   /** Kinds that occur in every seed. */
   readonly always: readonly Trouble[];
   /** Kinds that occur in half of the seeds. */
@@ -16,47 +20,14 @@ interface Kinds {
   readonly durationMs: number;
 }
 
-/** Runs for `durationMs` with a fault on the host about every second; returns the faults. */
-export async function injectFaults(target: Target & Kinds): Promise<Trouble[]> {
-  const { simulation, durationMs } = target;
-  const prng = simulation.prng.stream('trouble');
-  const kinds = drawKinds(target, prng);
-  const happened: Trouble[] = [];
-  const endMs = simulation.nowMs + durationMs;
-  while (simulation.nowMs < endMs) {
-    await simulation.run(prng.between(200, 1_500));
-    const kind = prng.pick(kinds);
-    happened.push(kind);
-    simulation.history.add(`${simulation.nowMs} trouble: ${kind}`);
-    const { lastsMs, begin } = faults[kind];
-    const end = begin(target, prng);
-    if (lastsMs !== undefined) await simulation.run(prng.between(...lastsMs));
-    end?.();
-  }
-  return happened;
-}
-
-export interface EveryHost extends Kinds {
-  readonly simulation: Simulation;
-  /** Each gets its own faults, at the same time as the others. */
-  readonly hosts: readonly Host[];
-  /** Machines without faults of their own, which may be cut off from those hosts. */
-  readonly clients: readonly string[];
-}
-
-export interface InjectedFault {
-  readonly host: string;
-  readonly kind: Trouble;
-}
-
 /**
  * Runs for `durationMs` with faults on any of the hosts, also on several at once, and partitions
  * between any two. Afterwards all faults have ended and all hosts have been started.
  */
-export async function injectFaultsEverywhere(options: EveryHost): Promise<InjectedFault[]> {
-  const { simulation, hosts, clients, durationMs } = options;
-  const kinds = drawKinds(options, simulation.prng.stream('trouble'));
-  const strikes: InjectedFault[] = [];
+export async function injectFaults(options: Troubles): Promise<void> {
+  const { simulation, hosts, clients, always, sometimes, durationMs } = options;
+  const ofKinds = simulation.prng.stream('trouble');
+  const kinds = [...always, ...sometimes.filter(() => ofKinds.chance(1, 2))];
   const ends = new Set<() => void>();
   let isOver = false;
   for (const host of hosts) {
@@ -67,7 +38,6 @@ export async function injectFaultsEverywhere(options: EveryHost): Promise<Inject
     const strike = (): void => {
       if (isOver) return;
       const kind = prng.pick(kinds);
-      strikes.push({ host: host.name, kind });
       simulation.history.add(`${simulation.nowMs} trouble of ${host.name}: ${kind}`);
       const { lastsMs = [0, 0], begin } = faults[kind];
       const end = begin({ simulation, host, peers }, prng) ?? (() => undefined);
@@ -83,9 +53,4 @@ export async function injectFaultsEverywhere(options: EveryHost): Promise<Inject
   isOver = true;
   for (const end of ends) end();
   ends.clear();
-  return strikes;
-}
-
-function drawKinds({ always, sometimes }: Kinds, prng: Prng): Trouble[] {
-  return [...always, ...sometimes.filter(() => prng.chance(1, 2))];
 }

@@ -4,21 +4,7 @@ import type { Prng } from '../core/prng.ts';
 import type { Host } from '../host.ts';
 import type { Simulation } from '../simulation.ts';
 
-export type Trouble =
-  | 'power cut'
-  | 'kill'
-  | 'outage'
-  | 'reset'
-  | 'full disk'
-  | 'slow disk'
-  | 'failing syncs'
-  | 'pause'
-  | 'partition'
-  | 'isolation'
-  | 'slow network'
-  | 'clock jump';
-
-export interface Target {
+interface Target {
   readonly simulation: Simulation;
   readonly host: Host;
   /** The hosts that a partition separates from this one. */
@@ -32,7 +18,7 @@ interface Fault {
   readonly begin: (target: Target, prng: Prng) => (() => void) | undefined;
 }
 
-export const faults: Readonly<Record<Trouble, Fault>> = {
+const table = {
   'power cut': {
     lastsMs: [1, 300],
     begin({ host }) {
@@ -133,7 +119,10 @@ export const faults: Readonly<Record<Trouble, Fault>> = {
       return undefined;
     },
   },
-};
+} as const satisfies Record<string, Fault>;
+
+export type Trouble = keyof typeof table;
+export const faults: Readonly<Record<Trouble, Fault>> = table;
 
 /** Starts the host, unless it was already restarted. */
 function start(host: Host): void {

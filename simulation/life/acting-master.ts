@@ -18,7 +18,7 @@ import {
   SLAVE,
 } from '../clusters/acting-pair.ts';
 import { forbidGlobals } from '../core/forbidden-globals.ts';
-import { injectFaultsEverywhere } from '../faults/fault-injector.ts';
+import { injectFaults } from '../faults/fault-injector.ts';
 import type { Trouble } from '../faults/faults.ts';
 import { GroupClient } from './group-client.ts';
 import { EscapeModel } from './models/escape-model.ts';
@@ -71,7 +71,7 @@ export async function live(seed: number): Promise<Outcome> {
   // Escapes need the others to work, so they have faults only in some seeds.
   const hosts = [master, ...[slave, other, names].filter(() => simulation.prng.chance(1, 2))];
   const peers = [slave, other, names].filter((host) => !hosts.includes(host));
-  await injectFaultsEverywhere({
+  await injectFaults({
     simulation,
     hosts,
     clients: peers.map(({ name }) => name),

@@ -180,10 +180,26 @@ export class Cluster {
     if (mode === 'controllers') {
       this.controllers = CONTROLLERS.map((name) => this.addHost(name));
       for (const host of this.controllers) this.startController(host);
-    } else if (mode === 'configured') {
-      this.#names = this.addHost('names');
-      this.#startNameServer();
-    }
+    } else if (mode === 'configured') this.#addNameServer();
+    else if (mode === 'single') this.members = 1;
+  }
+
+  /** Also starts a name server. Call it before a broker starts. */
+  startProxy(): { nameServers: string[]; proxies: string[] } {
+    if (this.#names === undefined) this.#addNameServer();
+    const host = this.addHost('proxy');
+    const own = ['namesrvAddr=names:9876', 'httpEnabled=true', 'passwordsWithoutTls=true'];
+    host.start(present.proxyProgram(host, [...own, ...this.#access], () => undefined));
+    return { nameServers: ['names:9876'], proxies: ['proxy:8081'] };
+  }
+
+  /** Whether a fault has given the brokers a reason to doubt the end of the log. */
+  get mayHaveLostData(): boolean {
+    return this.hasForked || this.#hosts.some((host) => host.mayHaveLostData);
+  }
+
+  get hasElections(): boolean {
+    return modes[this.modeName].hasElections;
   }
 
   /** How often a broker has become the master, also by its settings. */
@@ -194,7 +210,7 @@ export class Cluster {
 
   /** It changes whenever the process of a configured master is replaced. */
   get configuredEra(): number {
-    return this.modeName === 'configured' ? this.#configuredStarts : 0;
+    return this.hasElections ? 0 : this.#configuredStarts;
   }
 
   /** Also those of another site. */
@@ -274,7 +290,7 @@ export class Cluster {
     const onStarted = (broker: Broker): void => {
       this.#brokers.set(host, { life: host.lives, broker });
       if (this.isMetered) meterBroker(host, broker);
-      if (this.modeName === 'configured' && broker.role.isMaster) this.#configuredStarts++;
+      if (!this.hasElections && broker.role.isMaster) this.#configuredStarts++;
     };
     const { flushDiskType, flushIntervalCommitLog } = this;
     const chosen = [...this.#againstLoss, ...linesOf({ flushDiskType, flushIntervalCommitLog })];
@@ -322,8 +338,7 @@ export class Cluster {
   startController(host: Host): void {
     const onStarted = (server: Controller) =>
       this.#controllers.set(host, { life: host.lives, server });
-    const access = [...(this.admin ? CLOSED : []), ...this.signingIn];
-    host.start(this.version.controllerProgram(host, this.controllers, onStarted, access));
+    host.start(this.version.controllerProgram(host, this.controllers, onStarted, this.#access));
   }
 
   /** As SIGTERM does. */
@@ -426,6 +441,15 @@ export class Cluster {
       host.kill();
       this.startController(host);
     }
+  }
+
+  get #access(): string[] {
+    return [...(this.admin ? CLOSED : []), ...this.signingIn];
+  }
+
+  #addNameServer(): void {
+    this.#names = this.addHost('names');
+    this.#startNameServer();
   }
 
   #startNameServer(): void {

@@ -33,8 +33,8 @@ export class Coverage {
     const ofPrimary: string[] = faultsOf(mode).filter((name) => faults[name].hasClients);
     const ofBoth = names.filter((name) => !ofPrimary.includes(name));
     if (this.#hasSites) names.push(...ofBoth.map(atStandby), ...SITE_FAULTS);
-    if (this.#hasEarlier) names.push(ROLLBACK);
-    const all = featuresOf(mode);
+    if (this.#hasEarlier && existsIn(mode, faults[ROLLBACK])) names.push(ROLLBACK);
+    const all = featuresOf(mode).filter((name) => !(this.#hasSites && features[name].isOfOneSite));
     let unmetPairs = 0;
     const lines = names.map((fault) => {
       const unmet = all.filter((feature) => this.#countOf(mode, fault, feature) === 0);

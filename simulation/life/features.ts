@@ -4,6 +4,7 @@ import { ENCRYPTING } from '../../test/stores/keys.ts';
 import { ACTING } from '../clusters/acting-pair.ts';
 import { GROUP_PORT } from './balanced-path.ts';
 import { AdminModel } from './models/admin-model.ts';
+import { ApplicationModel } from './models/application-model.ts';
 import { BacklogModel } from './models/backlog-model.ts';
 import { BackupModel } from './models/backup-model.ts';
 import { CanaryModel } from './models/canary-model.ts';
@@ -48,6 +49,8 @@ export interface Feature {
   readonly signsIn?: boolean;
   /** It does not work in a group of one broker. */
   readonly needsReplica?: true;
+  /** Its clients find brokers through a name server, and lives with two sites have none. */
+  readonly isOfOneSite?: true;
   /** It keeps the log beyond the retention time. */
   readonly holdsLog?: boolean;
   /** Its messages may block a full disk: its groups stay behind, or nothing may go before it expires. */
@@ -58,6 +61,8 @@ export interface Feature {
 
 /** A master that fails may have sent the copies of a turn without the record of its progress. */
 const REPEATS_AN_ELECTION = 2;
+/** A broker without replicas saves that progress once a second. So many come in about two seconds. */
+const REPEATS_A_RESTART = 10;
 const ALL_HOURS = Array.from({ length: 24 }, (_, hour) => String(hour).padStart(2, '0'));
 const LIGHT = ['enableLmq=true'];
 const WITH_ELECTIONS: Limit = {
@@ -68,9 +73,24 @@ const WITH_ELECTIONS: Limit = {
 const table = {
   plain: { oneIn: 1, create: messages(streams.plain) },
   batches: { create: messages(streams.batches) },
-  delayed: { needs: 'right clock', create: messages(streams.delayed, REPEATS_AN_ELECTION) },
-  timed: { needs: 'right clock', create: messages(streams.timed, REPEATS_AN_ELECTION) },
+  delayed: { needs: 'right clock', create: messages(streams.delayed, { waits: true }) },
+  timed: { needs: 'right clock', create: messages(streams.timed, { waits: true }) },
   idempotent: { needs: 'right clock', create: messages(streams.idempotent) },
+  recalled: {
+    oneIn: 8,
+    needs: ['present version', 'right clock'],
+    settings: ['recallMessageEnable=true'],
+    create: messages(streams.recalled, { waits: true }),
+  },
+  'filtered and sent back': {
+    oneIn: 8,
+    needs: ['present version', 'right clock'],
+    blocksDisk: true,
+    settings: ['enablePropertyFilter=true', 'applyGroupRetryPolicy=true'],
+    create: messages(streams['sent back'], { waits: true }),
+  },
+  'batch queue': { oneIn: 10, create: messages(streams['batch queue']) },
+  'static topic': { oneIn: 10, create: messages(streams.static) },
   'fate of refusals': { oneIn: 3, needs: 'present version', create: messages(streams.refused) },
   'retention.hours': { holdsLog: true, create: messages(streams.kept) },
   'light queues': { settings: LIGHT, create: messages(streams.light) },
@@ -138,7 +158,7 @@ const table = {
     oneIn: 2,
     only: {
       modes: ['controllers', 'dledger'],
-      reason: 'a configured master promises no copy with FLUSH_SLAVE_TIMEOUT',
+      reason: 'a master without elections promises nothing with these answers',
     },
   },
   backups: {
@@ -200,6 +220,13 @@ const table = {
     create: (stage, earlier) => new PasswordKeyModel(stage, earlier),
   },
   tracing: { oneIn: 8, newSettings: TRACING, create: (stage) => new TracingModel(stage) },
+  applications: {
+    oneIn: 10,
+    isOfOneSite: true,
+    blocksDisk: true,
+    needs: ['present version', 'right clock'],
+    create: (stage) => new ApplicationModel(stage),
+  },
   'tiered storage': {
     oneIn: 8,
     settings: [...TIERING, 'tierId=one'],
@@ -211,23 +238,25 @@ export type FeatureName = keyof typeof table;
 export const features: Readonly<Record<FeatureName, Feature>> = table;
 export const featureNames = Object.keys(table) as FeatureName[];
 
-function messages(stream: Stream, repeatsAnElection = 0) {
+/** Only a message that `waits` for its time may be stored twice. */
+function messages(stream: Stream, { waits = false } = {}) {
   return ({ cluster, complain }: Stage): Model =>
     new MessageModel(complain, stream, {
+      isSingle: cluster.modeName === 'single',
       elections: () => cluster.elections,
       repeatsMax() {
-        const byElections = repeatsAnElection * (cluster.elections - 1);
-        return byElections + (stream === streams.timed ? repeatsOfFailedWrites(cluster) : 0);
+        if (!waits) return 0;
+        const each = cluster.modeName === 'single' ? REPEATS_A_RESTART : REPEATS_AN_ELECTION;
+        const ofWrites = stream === streams.delayed ? 0 : repeatsOfFailedWrites(cluster);
+        return each * (cluster.elections - 1) + ofWrites;
       },
     });
 }
 
 /** After a failed write, timers go back to a progress that is up to two syncs old. */
-function repeatsOfFailedWrites({ flushIntervalCommitLog, simulation }: Stage['cluster']): number {
-  const failures = simulation.history.sentences.get(
-    'Cannot write to the store: messages are refused',
-  );
-  return (failures ?? 0) * Math.ceil((2 * flushIntervalCommitLog) / streams.timed.pauseMs);
+function repeatsOfFailedWrites({ allMachines, flushIntervalCommitLog }: Stage['cluster']): number {
+  const failures = allMachines.reduce((sum, { overflows }) => sum + overflows, 0);
+  return failures * Math.ceil((2 * flushIntervalCommitLog) / streams.timed.pauseMs);
 }
 
 function requests(names: typeof CLEANUP_REQUESTS) {

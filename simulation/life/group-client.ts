@@ -42,6 +42,8 @@ export class GroupClient {
   nextTurn: () => Promise<void> | undefined = () => undefined;
   /** Whether a send with one of `TIMEOUT_CODES` counts as acknowledged. */
   trustsTimeouts: () => boolean = () => false;
+  /** A model calls it before it accepts an answer that is right only after a loss of the log's end. */
+  onLossReported: (report: string) => void = () => undefined;
   /** Gets the requests of brokers. */
   onRequest: (command: Command) => void = () => undefined;
   /** The pull of a running consumer, which need not go to the master. */
@@ -166,9 +168,7 @@ export class GroupClient {
   }
 
   async createTopic(topic: string, attributes = '', queues = 1): Promise<void> {
-    const numbers = { readQueueNums: queues, writeQueueNums: queues, perm: 6 };
-    const rest = { defaultTopic: 'TBW102', topicFilterType: 'SINGLE_TAG', order: false };
-    await this.change('UPDATE_AND_CREATE_TOPIC', { topic, attributes, ...numbers, ...rest });
+    await this.change('UPDATE_AND_CREATE_TOPIC', topicOf(topic, attributes, queues));
   }
 
   async createGroup(groupName: string, settings: object = {}): Promise<void> {
@@ -188,6 +188,12 @@ export class GroupClient {
 export function requestOf(name: Name, given: Fields, body: string | Buffer = ''): Outgoing {
   const fields = Object.fromEntries(Object.entries(given).map(([key, it]) => [key, String(it)]));
   return { code: brokerRequests[name].code, fields, body: Buffer.from(body) };
+}
+
+export function topicOf(topic: string, attributes = '', queues = 1): Fields {
+  const numbers = { readQueueNums: queues, writeQueueNums: queues, perm: 6 };
+  const rest = { defaultTopic: 'TBW102', topicFilterType: 'SINGLE_TAG', order: false };
+  return { topic, attributes, ...numbers, ...rest };
 }
 
 export function pullOf(topic: string, queueOffset: number, consumerGroup = READERS): Fields {

@@ -24,10 +24,10 @@ describe.each(modeNames)('%s', (mode) => {
 
   test('a pair is met only by a life without a violation', () => {
     const coverage = new Coverage(false);
-    const survived = [[mode, 'hand-over']] as const;
+    const survived = [[mode, 'master killed']] as const;
     coverage.add({ survived, features: ['plain', 'batches'], violation: undefined });
     coverage.add({ survived, features: ['plain', 'delayed'], violation: 'lost' });
-    expect(coverage.report(mode).join('\n')).toContain('1 × hand-over; never met: delayed,');
+    expect(coverage.report(mode).join('\n')).toContain('1 × master killed; never met: delayed,');
   });
 });
 

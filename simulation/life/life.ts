@@ -6,7 +6,8 @@ import { forbidGlobals } from '../core/forbidden-globals.ts';
 import { Cluster, type Version } from './cluster.ts';
 import { type FaultName, faults } from './faults/faults.ts';
 import { overlaps } from './faults/overlaps.ts';
-import { type FeatureName, featureNames } from './features.ts';
+import { type FeatureName, featureNames, features as featureTable } from './features.ts';
+import { GroupChecker } from './group-checker.ts';
 import type { Model } from './models/model.ts';
 import type { ModeName } from './modes.ts';
 import { atStandby, drawFeatures, drawSteps, type Step } from './plan.ts';
@@ -46,6 +47,9 @@ export interface LifeOutcome {
   readonly models: ReadonlyMap<FeatureName, Model>;
   readonly elections: number;
   readonly layout: Layout | undefined;
+  /** The sentences that servers have logged, and the states of a group with controllers. */
+  readonly states: readonly string[];
+  readonly fingerprint: string;
   /** The end of the log. */
   readonly lines: readonly string[];
 }
@@ -64,6 +68,8 @@ export async function liveWholeLife(
   const cluster = createCluster(seed, layout, options);
   const { history } = cluster.simulation;
   const world = new World(cluster, features, earlier);
+  const invariants = createChecker(cluster, options);
+  world.stage.invariants = invariants;
   const survived: [ModeName, string][] = [];
   let phase = 'start of the group';
   let violation: string | undefined;
@@ -88,8 +94,9 @@ export async function liveWholeLife(
     violation = `${phase}: ${error instanceof Violation ? error.message : String(error)}`;
     history.add(`${cluster.simulation.nowMs / 1000} ${(error as Error).stack}`);
   }
-  const [{ elections }, { models }] = [cluster, world];
-  return { violation, features, survived, models, elections, layout, lines: history.lines };
+  const [{ elections }, { models }, { fingerprint, lines }] = [cluster, world, history];
+  const states = [...history.sentences.keys(), ...(invariants?.states ?? [])];
+  return { violation, features, survived, models, elections, layout, states, fingerprint, lines };
 }
 
 function planSteps(seed: number, chosen: readonly FaultName[] | undefined, options: LifeOptions) {
@@ -109,7 +116,9 @@ function planFeatures(seed: number, steps: readonly Step[], options: LifeOptions
   const drawn = options.features ?? drawFeatures(seed, mode, steps);
   const required = steps.flatMap(({ fault }) => faults[fault].requires ?? []);
   const wanted = [...drawn, ...moreFeatures, ...required];
-  return featureNames.filter((name) => name === 'plain' || wanted.includes(name));
+  return featureNames
+    .filter((name) => name === 'plain' || wanted.includes(name))
+    .filter((name) => !(options.hasSites && featureTable[name].isOfOneSite));
 }
 
 function createCluster(seed: number, layout: Layout | undefined, options: LifeOptions): Cluster {
@@ -124,8 +133,15 @@ function createCluster(seed: number, layout: Layout | undefined, options: LifeOp
   cluster.isMetered = true;
   cluster.reliesOnDefaults = true;
   if (mode === 'dledger' && prng.chance(1, 4)) cluster.members = 5;
+  if (mode === 'single') cluster.flushDiskType = prng.pick(['ASYNC_FLUSH', 'SYNC_FLUSH']);
   if (layout === undefined) cluster.enter(mode);
   return cluster;
+}
+
+/** The invariants read the state of the present servers, at one site. */
+function createChecker(cluster: Cluster, options: LifeOptions): GroupChecker | undefined {
+  const isChecked = cluster.modeName === 'controllers' && !options.hasSites && !options.version;
+  return isChecked ? new GroupChecker(cluster) : undefined;
 }
 
 /** From then on, each audit reads from the bucket. */

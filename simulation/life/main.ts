@@ -3,14 +3,15 @@ import { parseArgs } from 'node:util';
 import { parseSeeds } from '../seeds.ts';
 import { loadCheckout } from './checkout.ts';
 import { Coverage } from './coverage.ts';
+import { type FaultName, faults } from './faults/faults.ts';
 import { featureNames } from './features.ts';
 import { liveWholeLife } from './life.ts';
-import { type ModeName, modeNames } from './modes.ts';
+import { existsIn, type ModeName, modeNames } from './modes.ts';
 import { faultsOf, ROLLBACK } from './plan.ts';
 import { SITE_FAULTS } from './site-plan.ts';
 
 const USAGE = `make lives ARGS='...'
-  --mode NAME     ${modeNames.join(', ')}; by default all
+  --mode NAME     ${modeNames.join(', ')}; by default all that have the named faults
   --sites         a group with controllers and a second site
   --seeds LIST    such as 1-100 (the default) or 7,20-29
   --seconds N     begin no seed after this time
@@ -85,8 +86,7 @@ function parseArguments() {
 
 async function readArguments() {
   const values = parseArguments();
-  const possible: readonly ModeName[] = values.sites ? ['controllers'] : modeNames;
-  const modes = requireKnown('mode', values.mode, possible) ?? possible;
+  const modes = readModes(values);
   const seconds = Number(values.seconds ?? Number.POSITIVE_INFINITY);
   if (!(seconds > 0)) throw new Error(`Cannot use --seconds ${values.seconds}: expected a number`);
   const common = modes.map(faultsOf).reduce((all, its) => all.filter((it) => its.includes(it)));
@@ -109,6 +109,13 @@ async function readArguments() {
       onLine: values.log === true ? console.log : undefined,
     },
   };
+}
+
+function readModes(values: ReturnType<typeof parseArguments>): readonly ModeName[] {
+  const possible: readonly ModeName[] = values.sites ? ['controllers'] : modeNames;
+  const named = requireKnown('fault', values.fault, Object.keys(faults) as FaultName[]) ?? [];
+  const fitting = possible.filter((mode) => named.every((name) => existsIn(mode, faults[name])));
+  return requireKnown('mode', values.mode, possible) ?? (fitting.length > 0 ? fitting : possible);
 }
 
 function requireKnown<T extends string>(

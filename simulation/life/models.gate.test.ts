@@ -1,8 +1,14 @@
 /** The models reach the states that they are made for, and can fail. */
 import { afterEach, expect, test, vi } from 'vitest';
 import { KeyFile, PasswordKeys, ReplicaGate } from '../../broker/mod.ts';
+import { Epochs } from '../../broker/replication/epochs.ts';
+import { Producer } from '../../client/mod.ts';
 import { journalRecord } from '../../protocol/bodies/mod.ts';
 import { MessageStore } from '../../store/mod.ts';
+import { replace } from '../../test/planted-defects.ts';
+import { Visit } from './faults/visit.ts';
+import { GroupChecker } from './group-checker.ts';
+import { GroupClient } from './group-client.ts';
 import { liveWholeLife } from './life.ts';
 import type { EncryptionModel } from './models/encryption-model.ts';
 import type { PasswordKeyModel } from './models/password-key-model.ts';
@@ -75,4 +81,49 @@ test('the check fails if a stranger can copy the log', async () => {
     features: ['servers sign in'],
   });
   expect(violation).toContain('answers a stranger');
+});
+
+test('with Async the last messages are lost, and the check fails if an earlier one is', async () => {
+  const live = () => liveWholeLife(1, ['Async, and the master is cut off'], { features: [] });
+  const { states, violation } = await live();
+  expect(violation).toBeUndefined();
+  expect(states).toContain('Removed messages that the master does not have');
+  using _ = replace(Visit.prototype, 'read', (read) => async (group, queue) => {
+    const { end, names } = await read(group, queue);
+    return { end, names: names.slice(1) };
+  });
+  expect((await live()).violation).toContain('is not among the last');
+});
+
+test('the check fails if a master speaks of a lost log that no fault has caused', async () => {
+  using _ = replace(GroupClient.prototype, 'ask', (ask) => async (name, ...rest) => {
+    const answer = await ask(name, ...rest);
+    return answer && name === 'UPDATE_CONSUMER_OFFSET' ? { ...answer, remark: 'lost' } : answer;
+  });
+  const { violation } = await liveWholeLife(1, ['master killed'], { features: [] });
+  expect(violation).toContain('no fault took any data');
+});
+
+test('the history of applications shows a producer that shortens delays', async () => {
+  using _ = replace(
+    Producer.prototype,
+    'send',
+    (send) => (message, options) => send({ ...message, delayMs: message.delayMs && 1 }, options),
+  );
+  const options = { mode: 'single', features: ['applications'] } as const;
+  let violation: string | undefined;
+  for (let seed = 1; seed <= 20 && violation === undefined; seed++) {
+    ({ violation } = await liveWholeLife(seed, ['master killed'], options));
+  }
+  expect(violation).toMatch(/came \d+ ms early/);
+});
+
+test('the check fails if the logs of a group differ', async () => {
+  let count = 0;
+  using _ = replace(GroupChecker.prototype, 'requireSameLog', (requireSameLog) => () => {
+    using _epochs = replace(Epochs.prototype, 'at', () => () => ({ epoch: count++, start: 0 }));
+    requireSameLog();
+  });
+  const { violation } = await liveWholeLife(1, ['hand-over'], { features: [] });
+  expect(violation).toContain('the logs differ');
 });

@@ -1,4 +1,4 @@
-/** The three ways in which a group gets its master, one row each. */
+/** The ways in which a group gets its master, one row each. */
 
 import type { Broker } from '../../broker/mod.ts';
 import type { BrokerGroup } from '../../controller/mod.ts';
@@ -7,7 +7,8 @@ import type { Outgoing } from '../../remoting/mod.ts';
 import type { Host } from '../host.ts';
 import type { Simulation } from '../simulation.ts';
 
-export const modeNames = ['configured', 'controllers', 'dledger'] as const;
+export const replicatedModes = ['configured', 'controllers', 'dledger'] as const;
+export const modeNames = ['single', ...replicatedModes] as const;
 export type ModeName = (typeof modeNames)[number];
 
 /** The modes in which a feature or a fault exists, and why it does not in the others. */
@@ -47,6 +48,8 @@ interface Group {
 }
 
 interface Mode {
+  /** Otherwise a broker is the master from its start. */
+  readonly hasElections: boolean;
   readonly settingsOf: (cluster: Group, host: Host) => string[];
   readonly findMaster: (cluster: Group) => Host | undefined;
   /** Whether every broker could take over. `end` was that of the master's log a moment ago. */
@@ -55,7 +58,16 @@ interface Mode {
 }
 
 export const modes: Readonly<Record<ModeName, Mode>> = {
+  single: {
+    hasElections: false,
+    settingsOf: () => [],
+    findMaster: (cluster) => cluster.configuredMaster,
+    areInSync: () => true,
+    handOver: () => Promise.reject(new Error('Cannot hand over: the group has one broker')),
+  },
+
   configured: {
+    hasElections: false,
     settingsOf: ({ configuredMaster, machines }, host) => [
       'namesrvAddr=names:9876',
       'totalReplicas=3',
@@ -74,6 +86,7 @@ export const modes: Readonly<Record<ModeName, Mode>> = {
   },
 
   controllers: {
+    hasElections: true,
     settingsOf: ({ controllers }) => [
       'enableControllerMode=true',
       `controllerAddr=${controllers.map(({ name }) => `${name}:9878`).join(';')}`,
@@ -90,6 +103,7 @@ export const modes: Readonly<Record<ModeName, Mode>> = {
   },
 
   dledger: {
+    hasElections: true,
     settingsOf({ machines, members }, host) {
       const peers = machines.slice(0, members).map(({ name }, at) => `n${at}-${name}:40911`);
       return [
@@ -114,7 +128,9 @@ export const modes: Readonly<Record<ModeName, Mode>> = {
 /** Consumers of a configured master read what no slave has yet, so a failover by hand stops them. */
 export async function stopClients(cluster: Group, slaves: readonly Host[]): Promise<void> {
   const end = cluster.endOf(cluster.master);
-  cluster.simulation.network.partition('clients', cluster.master.name);
+  for (const name of ['clients', 'applications', 'proxy']) {
+    cluster.simulation.network.partition(name, cluster.master.name);
+  }
   const isCopied = (): boolean => slaves.some((host) => cluster.endOf(host) >= end);
   await cluster.require('a slave has what clients have seen', isCopied);
 }
@@ -123,6 +139,8 @@ export async function stopClients(cluster: Group, slaves: readonly Host[]): Prom
 export async function promote(cluster: Group, slave: Host): Promise<void> {
   await cluster.stop(slave);
   cluster.configuredMaster = slave;
+  // No broker can know whether the person has chosen a slave with the whole log.
+  slave.mayHaveLostData = true;
   cluster.endFaults();
   await cluster.simulation.run(500);
   await cluster.skip(REGISTRATION_MS);

@@ -1,6 +1,5 @@
 /** What a seed draws from the tables: some features, and some faults with what overlaps them. */
-import { Prng } from '../core/prng.ts';
-import { shuffled } from './faults/fault.ts';
+import { Prng, shuffled } from '../core/prng.ts';
 import { type FaultName, faults } from './faults/faults.ts';
 import { type OverlapName, overlaps } from './faults/overlaps.ts';
 import { siteFaults } from './faults/sites.ts';
@@ -56,7 +55,7 @@ export function drawSteps(seed: number, first: ModeName, hasEarlier: boolean): S
   }
   const bars = ({ fault }: Step) =>
     faults[fault].leavesDamage ?? faults[fault].requires?.includes('tiered storage');
-  const canRollBack = hasEarlier && !steps.some(bars);
+  const canRollBack = hasEarlier && existsIn(first, faults[ROLLBACK]) && !steps.some(bars);
   return canRollBack && prng.chance(1, ROLLBACK_ONE_IN) ? [...steps, { fault: ROLLBACK }] : steps;
 }
 

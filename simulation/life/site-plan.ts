@@ -1,6 +1,6 @@
 /** What a seed draws for a life with two sites: faults for both and between them, and their sizes. */
-import { Prng } from '../core/prng.ts';
-import { CONTROLLERS, shuffled } from './faults/fault.ts';
+import { Prng, shuffled } from '../core/prng.ts';
+import { CONTROLLERS } from './faults/fault.ts';
 import { type FaultName, faults } from './faults/faults.ts';
 import { siteFaults } from './faults/sites.ts';
 import { type FeatureName, features } from './features.ts';

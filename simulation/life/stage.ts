@@ -8,7 +8,9 @@ import type { Runtime } from '../../runtime/mod.ts';
 import type { Host } from '../host.ts';
 import type { Cluster } from './cluster.ts';
 import { ConfirmedLog } from './confirmed-log.ts';
+import type { GroupChecker } from './group-checker.ts';
 import { GroupClient } from './group-client.ts';
+import { Silences } from './silences.ts';
 import { TwoSites } from './two-sites.ts';
 import { Violation } from './violation.ts';
 
@@ -24,6 +26,9 @@ export class Stage {
   readonly runtime: Runtime;
   /** Whether producers take an answer that reports a timeout for a success. */
   trustsTimeouts = false;
+  /** Until a fault takes data or safety away. */
+  invariants: GroupChecker | undefined;
+  readonly silences = new Silences();
   readonly #confirmed = new ConfirmedLog();
   #complaint: string | undefined;
   #turn = Promise.withResolvers<void>();
@@ -39,6 +44,7 @@ export class Stage {
     cluster.simulation.watch(() => {
       if (this.#complaint !== undefined) throw new Violation(this.#complaint);
       if (cluster instanceof TwoSites) cluster.checkWriter();
+      if (this.invariants !== undefined) this.#checkInvariants();
     });
   }
 
@@ -59,6 +65,9 @@ export class Stage {
     client.slowness = this.cluster.simulation.prng.pick(SLOWNESSES);
     client.nextTurn = () => (this.#isBusy ? undefined : this.#turn.promise);
     client.trustsTimeouts = () => this.trustsTimeouts;
+    client.onLossReported = (report) => {
+      if (!this.cluster.mayHaveLostData) this.complain(`${report}, but no fault took any data`);
+    };
     return client;
   };
 
@@ -86,11 +95,21 @@ export class Stage {
     return this.#isAwaited || this.cluster.simulation.nowMs < this.#busyUntilMs;
   }
 
+  #checkInvariants(): void {
+    const { durability, mayHaveLostData, reliesOnDefaults } = this.cluster;
+    if (mayHaveLostData || !durability.allAckInSyncStateSet || !reliesOnDefaults) {
+      this.invariants = undefined;
+    }
+    this.invariants?.check();
+  }
+
   #tick(): void {
     const { cluster } = this;
     const { brokers, modeName, simulation } = cluster;
     if (cluster.hasTwoMasters) this.complain('two brokers are the master of one epoch');
     if (modeName === 'dledger') for (const host of brokers) this.#confirmed.check(cluster, host);
+    this.silences.sample(cluster);
+    if (cluster instanceof TwoSites) this.silences.sample(cluster.standby);
     const roles = brokers.map((host) => cluster.brokerOn(host)?.role.isMaster).join();
     if (roles !== this.#roles) this.keepBusy(BUSY_MS);
     this.#roles = roles;

@@ -94,6 +94,7 @@ export class TwoSites extends Site {
   readonly layout: Layout;
   readonly standby: Site;
   protected readonly other: Site;
+  swaps = 0;
   readonly #writer: OneWriter;
 
   constructor(seed: number, layout: Layout, version?: Version) {
@@ -111,6 +112,7 @@ export class TwoSites extends Site {
   }
 
   swap(): void {
+    this.swaps++;
     const [own, others] = [sideOf(this), sideOf(this.standby)];
     Object.assign(this, others);
     Object.assign(this.standby, own);

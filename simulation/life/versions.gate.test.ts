@@ -16,7 +16,7 @@ import { loadCheckout } from './checkout.ts';
 import { Cluster, ONE_CONTROLLER, type Version } from './cluster.ts';
 import type { FeatureName } from './features.ts';
 import { type LifeOptions, liveWholeLife } from './life.ts';
-import { modeNames } from './modes.ts';
+import { replicatedModes } from './modes.ts';
 import { ROLLBACK } from './plan.ts';
 import { SITE_FAULTS } from './site-plan.ts';
 import type { Release } from './world.ts';
@@ -61,7 +61,7 @@ test.each(SEEDS)('a group is rolled back to 0.1 and upgraded again (seed %i)', (
   ).resolves.toBeUndefined(),
 );
 
-test.each(modeNames.flatMap((mode) => SEEDS.map((seed) => [mode, seed] as const)))(
+test.each(replicatedModes.flatMap((mode) => SEEDS.map((seed) => [mode, seed] as const)))(
   'a group is rolled back to 0.2 and upgraded again (%s, seed %i)',
   (mode, seed) =>
     expect(
@@ -69,7 +69,7 @@ test.each(modeNames.flatMap((mode) => SEEDS.map((seed) => [mode, seed] as const)
     ).resolves.toBeUndefined(),
 );
 
-test.each(modeNames.flatMap((mode) => SEEDS.map((seed) => [mode, seed] as const)))(
+test.each(replicatedModes.flatMap((mode) => SEEDS.map((seed) => [mode, seed] as const)))(
   'a group is rolled back to 0.3 and upgraded again (%s, seed %i)',
   (mode, seed) =>
     expect(

@@ -13,7 +13,7 @@ import { Violation } from './violation.ts';
 const FLUSH_INTERVALS_MS = [10, 500, 500, 2000];
 /** A majority that has everything, and reaches the controllers, serves after this time. */
 const SERVICE_MS = 3000;
-/** What controllers add at most, after they have said that they give brokers more time. */
+/** What controllers add at most. The faults must give them a reason, and they must say so. */
 const MORE_TIME = { sentence: 'Brokers are late again and again: they get more time', ms: 8400 };
 /** A client that waits for the former master needs this long to send these to the next one. */
 const CLIENT_MS = 1200;
@@ -91,7 +91,7 @@ export class World {
   async requireWork(): Promise<void> {
     const counts = [...this.models].map(([name, model]) => ({ name, model, at: model.worked }));
     for (const { at, model, name } of counts) {
-      await this.stage.require(`"${name}" works`, () => model.worked > at);
+      await this.#requireOf(model, `"${name}" works`, () => model.worked > at);
     }
   }
 
@@ -105,6 +105,7 @@ export class World {
     for (const model of this.models.values()) await model.finish?.();
     // A complaint is thrown by the next step.
     await this.cluster.simulation.run(0);
+    this.stage.invariants?.requireSameLog();
   }
 
   /** How many plain messages were acknowledged so far. */
@@ -118,16 +119,18 @@ export class World {
   };
 
   get serviceMs(): number {
-    const { modeName, simulation, size } = this.cluster;
+    const { modeName, simulation, size, sleeps } = this.cluster;
     const hasMinority = modeName === 'dledger' && size > 3 && this.models.has('group address');
-    const controllersMs = simulation.history.sentences.has(MORE_TIME.sentence) ? MORE_TIME.ms : 0;
+    const hasReason = this.stage.silences.count + sleeps > 1;
+    const isSaid = simulation.history.sentences.has(MORE_TIME.sentence);
+    const controllersMs = hasReason && isSaid ? MORE_TIME.ms : 0;
     return SERVICE_MS + CLIENT_MS + controllersMs + (hasMinority ? MINORITY_MS : 0);
   }
 
   /** The same after a fault of the master, if the mode replaces it. */
   readonly requireFailover = (): Promise<void> => {
-    const { modeName, simulation } = this.cluster;
-    if (modeName !== 'configured') return this.requireService();
+    const { hasElections, simulation } = this.cluster;
+    if (hasElections) return this.requireService();
     return simulation.run(simulation.prng.between(100, 3000));
   };
 
@@ -218,10 +221,16 @@ export class World {
     return client;
   };
 
+  /** Other clients are not kept busy while a slow one is awaited. */
+  #requireOf({ patienceMs }: Model, what: string, isMet: () => boolean): Promise<void> {
+    if (patienceMs === undefined) return this.stage.require(what, isMet);
+    return this.cluster.require(what, isMet, patienceMs);
+  }
+
   async #drain(models: readonly (readonly [string, Model])[]): Promise<void> {
     for (const [, model] of models) model.isSending = false;
     for (const [name, model] of models) {
-      await this.stage.require(`all of "${name}" comes`, () => model.isDrained ?? true);
+      await this.#requireOf(model, `all of "${name}" comes`, () => model.isDrained ?? true);
     }
   }
 }

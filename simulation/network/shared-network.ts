@@ -111,8 +111,11 @@ export class SharedNetwork {
 
   /** Whether bytes get through now; those that do not are sent again until they do. */
   reaches(from: Machine, to: Machine): boolean {
-    if (this.#cuts.size === 0) return to.isUp;
-    return to.isUp && (this.#cuts.get(`${from.name}>${to.name}`) ?? 0) === 0;
+    return to.isUp && !this.isCut(from.name, to.name);
+  }
+
+  isCut(from: string, to: string): boolean {
+    return this.#cuts.size > 0 && (this.#cuts.get(`${from}>${to}`) ?? 0) > 0;
   }
 
   /** Breaks a connection drawn from the seed, if there is any: both ends learn of it. */

@@ -49,8 +49,7 @@ function patternsIn(project: Project, levels: readonly Form[]): Patterns {
   }
   if (project === 'simulation') {
     const long = withSuffix.flatMap((it) => [`${SOURCES}/${it}`, `test/${it}`]);
-    const scenarios = levels.includes('gate') ? [] : ['simulation/scenarios/**'];
-    return { include: [`simulation/${ANY}`, ...long], exclude: [...elsewhere, ...scenarios] };
+    return { include: [`simulation/${ANY}`, ...long], exclude: elsewhere };
   }
   const { folders, usual } = outside[project];
   const files = levels.includes(usual) ? [ANY] : withSuffix;

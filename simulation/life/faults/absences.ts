@@ -5,16 +5,17 @@
 import { topicConfigAndQueueMapping } from '../../../protocol/bodies/mod.ts';
 import { responseCodes } from '../../../protocol/mod.ts';
 import { metricsPageOf } from '../../../test/fakes/metrics-page.ts';
+import { shuffled } from '../../core/prng.ts';
 import { type Cluster, LOG_FILE_BYTES } from '../cluster.ts';
 import { features } from '../features.ts';
 import { Violation } from '../violation.ts';
 import { PAST_RETENTION_MS } from '../world.ts';
 import {
+  EVERY_MODE,
   type Faults,
   passCheckpoints,
   passUntil,
   roles,
-  shuffled,
   takeOver,
   wait,
 } from './fault.ts';
@@ -38,6 +39,7 @@ const QUEUES = { before: 4, after: 2 };
 
 export const absences = {
   'disks fill slowly while a group is away': {
+    only: EVERY_MODE,
     elections: 3,
     sleepsOften: true,
     hasClients: true,
@@ -45,6 +47,7 @@ export const absences = {
   },
 
   'disks fill slowly while timers, transactions, pops and dead letters wait': {
+    only: EVERY_MODE,
     elections: 3,
     sleepsOften: true,
     hasClients: true,
@@ -52,6 +55,7 @@ export const absences = {
   },
 
   'groups away past the retention': {
+    only: EVERY_MODE,
     elections: 3,
     sleepsOften: true,
     hasClients: true,
@@ -60,6 +64,7 @@ export const absences = {
   },
 
   'a producer of transactions is away for long': {
+    only: EVERY_MODE,
     elections: 3,
     hasClients: true,
     async run(world) {
@@ -73,6 +78,7 @@ export const absences = {
   },
 
   'fewer queues while messages are unread': {
+    only: EVERY_MODE,
     elections: 3,
     sleepsOften: true,
     hasClients: true,

@@ -228,6 +228,7 @@ export const diskFaults = {
       const [first = ''] = logFilesOf(master);
       await cluster.simulation.settle(master.boot().disk.remove(first));
       master.kill();
+      master.mayHaveLostData = true;
     },
   },
 } as const satisfies Faults;

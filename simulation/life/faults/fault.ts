@@ -1,9 +1,9 @@
 /** What a row of the table of faults is, and what rows have in common. */
-import type { Prng } from '../../core/prng.ts';
+import { shuffled } from '../../core/prng.ts';
 import type { Host } from '../../host.ts';
 import type { Cluster } from '../cluster.ts';
 import type { FeatureName } from '../features.ts';
-import type { Limit, ModeName } from '../modes.ts';
+import { type Limit, type ModeName, modeNames, replicatedModes } from '../modes.ts';
 import type { World } from '../world.ts';
 
 /**
@@ -11,6 +11,7 @@ import type { World } from '../world.ts';
  * copies of a message than the mode promises to survive.
  */
 export interface Fault {
+  /** By default the modes with replicas. */
   readonly only?: Limit;
   /** How often it may give the group a new master, until all brokers are in sync again. */
   readonly elections: number;
@@ -34,9 +35,11 @@ export interface Fault {
 
 export type Faults = Readonly<Record<string, Fault>>;
 
+export const EVERY_MODE: Limit = { modes: modeNames, reason: '' };
+export const REPLICATED: Limit = { modes: replicatedModes, reason: 'it needs replicas' };
 export const ELECTED: Limit = {
   modes: ['controllers', 'dledger'],
-  reason: 'nobody replaces a configured master',
+  reason: 'it needs elections',
 };
 export const CONTROLLERS: Limit = {
   modes: ['controllers'],
@@ -52,11 +55,6 @@ const CHECKPOINT_MS = 10_000;
 
 export function roles(cluster: Cluster): [master: Host, one: Host, other: Host] {
   return [cluster.master, ...cluster.replicas()] as [Host, Host, Host];
-}
-
-export function shuffled<T>(prng: Prng, all: readonly T[]): T[] {
-  const left = [...all];
-  return all.flatMap(() => left.splice(prng.below(left.length), 1));
 }
 
 /** All servers, in an order that the seed chooses. */

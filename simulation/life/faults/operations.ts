@@ -8,7 +8,16 @@ import { ASYNC, type Cluster, GROUP, IMPLIED, quorumOf } from '../cluster.ts';
 import { type ModeName, promote, stopClients } from '../modes.ts';
 import { derivedKeyFile } from '../server-user.ts';
 import type { World } from '../world.ts';
-import { CONFIGURED, CONTROLLERS, DLEDGER, type Faults, roles, servers, wait } from './fault.ts';
+import {
+  CONFIGURED,
+  CONTROLLERS,
+  DLEDGER,
+  EVERY_MODE,
+  type Faults,
+  roles,
+  servers,
+  wait,
+} from './fault.ts';
 
 export const operations = {
   'hand-over': {
@@ -34,6 +43,7 @@ export const operations = {
   },
 
   'all brokers restarted in turn': {
+    only: EVERY_MODE,
     elections: 5,
     async run({ cluster }) {
       await cluster.restartInTurn();

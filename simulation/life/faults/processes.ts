@@ -1,10 +1,12 @@
 /** Processes that end, freeze or are slow, and machines that lose power. */
-import { injectFaultsEverywhere } from '../../faults/fault-injector.ts';
+import { injectFaults } from '../../faults/fault-injector.ts';
+import { type Cluster, quorumOf } from '../cluster.ts';
 import { Violation } from '../violation.ts';
 import {
   CONTROLLERS,
   DLEDGER,
   ELECTED,
+  EVERY_MODE,
   type Faults,
   FOR_GOOD_MS,
   roles,
@@ -17,6 +19,7 @@ import { changed } from './overlaps.ts';
 
 export const processFaults = {
   'master killed': {
+    only: EVERY_MODE,
     elections: 1,
     async run({ cluster, requireFailover }) {
       cluster.master.kill();
@@ -37,6 +40,7 @@ export const processFaults = {
   },
 
   'master frozen': {
+    only: EVERY_MODE,
     elections: 1,
     async run({ cluster, requireFailover }) {
       cluster.master.pause(4000);
@@ -205,23 +209,25 @@ export const processFaults = {
 
   'many faults at once': {
     elections: 10,
+    run: ({ cluster }) => strikeAtRandom(cluster),
+  },
+
+  'many faults at once, while the master may go on alone': {
+    only: CONTROLLERS,
+    elections: 10,
     async run({ cluster }) {
-      await injectFaultsEverywhere({
-        simulation: cluster.simulation,
-        hosts: [...cluster.controllers, ...cluster.brokers],
-        clients: [],
-        always: ['kill'],
-        sometimes: ['reset', 'pause', 'partition', 'isolation', 'slow network', 'slow disk'],
-        durationMs: 4000,
-      });
-      await cluster.thaw();
+      await cluster.changeDurability(quorumOf(1));
+      await strikeAtRandom(cluster);
+      await cluster.heal();
+      await cluster.changeDurability(quorumOf(cluster.size));
+      await wait(cluster, 300, 500);
     },
   },
 
   'full disks and other faults at once': {
     elections: 12,
     async run({ cluster }) {
-      await injectFaultsEverywhere({
+      await injectFaults({
         simulation: cluster.simulation,
         hosts: cluster.brokers,
         clients: [],
@@ -233,3 +239,15 @@ export const processFaults = {
     },
   },
 } as const satisfies Faults;
+
+export async function strikeAtRandom(cluster: Cluster): Promise<void> {
+  await injectFaults({
+    simulation: cluster.simulation,
+    hosts: [...cluster.controllers, ...cluster.brokers],
+    clients: [],
+    always: ['kill'],
+    sometimes: ['reset', 'pause', 'partition', 'isolation', 'slow network', 'slow disk'],
+    durationMs: 4000,
+  });
+  await cluster.thaw();
+}

@@ -3,7 +3,7 @@ import { generationOf } from '../../../protocol/bodies/mod.ts';
 import { signing } from '../../../remoting/mod.ts';
 import { assert } from '../../../runtime/mod.ts';
 import { STORE } from '../../clusters/servers.ts';
-import { injectFaultsEverywhere } from '../../faults/fault-injector.ts';
+import { injectFaults } from '../../faults/fault-injector.ts';
 import type { Host } from '../../host.ts';
 import { GroupClient } from '../group-client.ts';
 import { BackupModel } from '../models/backup-model.ts';
@@ -123,7 +123,7 @@ export const siteFaults = {
   },
 
   'many faults at the standby': swapping(1, async (sites) => {
-    await injectFaultsEverywhere({
+    await injectFaults({
       simulation: sites.simulation,
       hosts: servers(sites.standby),
       clients: [],

@@ -6,7 +6,7 @@ import type { Host } from '../../host.ts';
 import type { Cluster } from '../cluster.ts';
 import { Violation } from '../violation.ts';
 import { PAST_RETENTION_MS } from '../world.ts';
-import { type Faults, passCheckpoints, passUntil } from './fault.ts';
+import { EVERY_MODE, type Faults, passCheckpoints, passUntil } from './fault.ts';
 import { SecondCluster } from './second-cluster.ts';
 import { Visit } from './visit.ts';
 
@@ -17,6 +17,7 @@ const KEYS_MS = 2500;
 
 export const tierFaults = {
   'a key of tiered messages is lost for some time': {
+    only: EVERY_MODE,
     elections: 4,
     sleepsOften: true,
     hasClients: true,
@@ -25,6 +26,7 @@ export const tierFaults = {
   },
 
   'a second cluster has a copy of the configuration or of a store': {
+    only: EVERY_MODE,
     elections: 3,
     sleepsOften: true,
     hasClients: true,

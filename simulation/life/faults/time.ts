@@ -2,7 +2,15 @@
 import type { Host } from '../../host.ts';
 import type { Cluster } from '../cluster.ts';
 import type { World } from '../world.ts';
-import { ELECTED, type Faults, passCheckpoints, roles, takeOver, wait } from './fault.ts';
+import {
+  ELECTED,
+  EVERY_MODE,
+  type Faults,
+  passCheckpoints,
+  roles,
+  takeOver,
+  wait,
+} from './fault.ts';
 import { changed } from './overlaps.ts';
 
 const JUMP_MS = 4 * 86_400_000;
@@ -105,6 +113,7 @@ export const timeFaults = {
   },
 
   'clock of the master days ahead': {
+    only: EVERY_MODE,
     elections: 2,
     async run(world) {
       await misleadMaster(world, JUMP_MS);
@@ -112,6 +121,7 @@ export const timeFaults = {
   },
 
   'clock of the master days behind': {
+    only: EVERY_MODE,
     elections: 2,
     async run(world) {
       await misleadMaster(world, -JUMP_MS);

@@ -108,6 +108,7 @@ const changes: Readonly<Record<string, Change>> = {
     async make(client, { facts, place }) {
       const commit = { ...place, commitOffset: facts.end };
       while ((await client.change('UPDATE_CONSUMER_OFFSET', commit)).remark?.includes('lost')) {
+        client.onLossReported('a first commit is lowered');
         await client.seek(place.topic);
       }
       facts.offset = facts.end;

@@ -25,6 +25,7 @@ export class BackupModel extends MessageModel {
 
   constructor(stage: Stage) {
     super(stage.complain, streams.archived, {
+      isSingle: stage.cluster.modeName === 'single',
       elections: () => stage.cluster.elections,
       repeatsMax: () => 0,
     });

@@ -1,7 +1,8 @@
 /**
  * A producer and a consumer group, and what they may expect: an offset of a queue has one message for
- * ever, a group skips nothing and repeats little, and each delayed message comes.
+ * ever, a group skips nothing and repeats little, and each delayed message comes, never early.
  */
+import { isLightName } from '../../../protocol/mod.ts';
 import { type Fields, type GroupClient, READERS } from '../group-client.ts';
 import type { Complain, Connect, Model } from './model.ts';
 import { QueueModel } from './queue-model.ts';
@@ -9,6 +10,7 @@ import type { Stream } from './streams.ts';
 
 /** A commit must survive if its master has acknowledged another one this much later. */
 const REPEAT_MS = 100;
+const REPEAT_WITHOUT_REPLICAS_MS = 5000;
 
 interface Commit {
   readonly offset: number;
@@ -21,6 +23,7 @@ interface Commit {
 
 /** What the model knows of the group, beyond the answers to its clients. */
 interface KnownGroup {
+  readonly isSingle?: boolean;
   elections(): number;
   repeatsMax(): number;
 }
@@ -49,7 +52,7 @@ export class MessageModel implements Model {
     this.#complain = complain;
     this.#stream = stream;
     this.#group = group;
-    this.queue = new QueueModel(stream.lightQueue ?? stream.topic, complain);
+    this.queue = new QueueModel(stream.readTopic ?? stream.topic, complain);
   }
 
   /** `isDrained` shows later that these have come. */
@@ -63,7 +66,8 @@ export class MessageModel implements Model {
 
   async start(connect: Connect): Promise<void> {
     const client = connect();
-    await client.createTopic(this.#stream.topic, this.#stream.attributes);
+    const { attributes, create, topic } = this.#stream;
+    await (create?.(client) ?? client.createTopic(topic, attributes));
     void this.#send(client);
     void this.#consume(connect());
   }
@@ -77,7 +81,8 @@ export class MessageModel implements Model {
   }
 
   finish(): Promise<void> | void {
-    const { vagueRefusal } = this.queue;
+    const { early, vagueRefusal } = this.queue;
+    if (early !== undefined) this.#complain(`"${early}" came before its time`);
     if (vagueRefusal !== undefined) this.#complain(`the refusal ${vagueRefusal} names no fate`);
     const repeats = this.queue.repeats - this.#excused;
     if (this.mayRepeat || repeats <= this.#group.repeatsMax()) return;
@@ -100,7 +105,7 @@ export class MessageModel implements Model {
     const { random } = client.runtime;
     const place = { consumerGroup: READERS, topic: this.queue.topic, queueId: 0 };
     // In a light queue a commit expires with its messages, and the first offset takes its place.
-    const setZeroIfNotFound = this.#stream.lightQueue !== undefined;
+    const setZeroIfNotFound = isLightName(this.queue.topic);
     for (let hasFailed = true; ;) {
       await client.pause(Math.max(150, this.#stream.pauseMs));
       if (!this.hasJournal) this.#excused = this.queue.repeats;
@@ -124,6 +129,7 @@ export class MessageModel implements Model {
     });
     if (client.unanswered > unanswered) this.#unanswered.add(offset);
     if (answer === undefined) return false;
+    if (answer.remark) client.onLossReported(`a commit is answered with "${answer.remark}"`);
     const [atMs, elections] = [runtime.clock.monotonicMs(), this.#group.elections()];
     this.#commits.push({ offset, atMs, elections, mayBeCut: Boolean(answer.remark) });
     return true;
@@ -131,7 +137,9 @@ export class MessageModel implements Model {
 
   #checkCommitted(offset: number): void {
     const commits = this.#commits;
-    const safe = this.hasJournal ? safeOffsetOf(commits.filter((one) => !one.mayBeCut)) : -1;
+    const repeatMs = this.#group.isSingle ? REPEAT_WITHOUT_REPLICAS_MS : REPEAT_MS;
+    const uncut = commits.filter((one) => !one.mayBeCut);
+    const safe = this.hasJournal ? safeOffsetOf(uncut, repeatMs) : -1;
     if (offset > this.queue.next) {
       this.#complain(`${this.queue.topic}: the group skips to ${offset}`);
     }
@@ -146,8 +154,8 @@ export class MessageModel implements Model {
 }
 
 /** The first commit is safe at once. */
-function safeOffsetOf(commits: readonly Commit[]): number {
+function safeOffsetOf(commits: readonly Commit[], repeatMs: number): number {
   const lastMs = new Map(commits.map(({ atMs, elections }) => [elections, atMs]));
-  const isSafe = ({ atMs, elections }: Commit) => atMs < (lastMs.get(elections) ?? 0) - REPEAT_MS;
+  const isSafe = ({ atMs, elections }: Commit) => atMs < (lastMs.get(elections) ?? 0) - repeatMs;
   return (commits.findLast(isSafe) ?? commits[0])?.offset ?? -1;
 }

@@ -15,6 +15,8 @@ export interface Model {
   readonly isDrained?: boolean;
   /** False while a master without a journal may undo the progress of the last seconds. */
   hasJournal?: boolean;
+  /** How long it may take to work again or to drain, if its clients have long timers. */
+  readonly patienceMs?: number;
   /** Changes how a client of any feature reaches the group. */
   equip?(client: GroupClient): void;
   /** Resolves when its topics exist. Its clients go on for ever. */

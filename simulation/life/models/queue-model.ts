@@ -3,10 +3,14 @@ import { type Command, decodeRecords, responseCodes } from '../../../protocol/mo
 import { type GroupClient, TIMEOUT_CODES } from '../group-client.ts';
 import type { Complain } from './model.ts';
 
+/** A broker reads its clock once in a turn. */
+const SKEW_MS = 5;
+
 export interface Shown {
   readonly offset: number;
   readonly body: string;
   readonly properties: string;
+  readonly storedMs: number;
 }
 
 export class QueueModel {
@@ -17,8 +21,12 @@ export class QueueModel {
   readonly #counts = new Map<string, number>();
   /** Messages that must come, at an offset that nobody knows yet. */
   readonly #expected = new Set<string>();
-  /** Messages that must never come, each with the refusal that said so. */
+  /** Messages that must never come, each with the answer that said so. */
   readonly #ruledOut = new Map<string, string>();
+  /** The time before which a message must not come, by its sender's clock. */
+  readonly dueMs = new Map<string, number>();
+  /** The first message that came before that time. */
+  early: string | undefined;
   /** The first refusal that did not say whether its message may be stored. */
   vagueRefusal: string | undefined;
   /** The consumer has received all before this offset. */
@@ -48,14 +56,18 @@ export class QueueModel {
     const refusal = `${code} (${remark})`;
     const { fate = TIMEOUT_CODES.includes(code) ? 'unknown' : 'notStored' } = fields;
     if (fate !== fields['fate']) this.vagueRefusal ??= refusal;
-    if (fate !== 'unknown') this.#ruledOut.set(name, refusal);
+    if (fate !== 'unknown') this.ruleOut(name, `refused with ${refusal}`);
+  }
+
+  ruleOut(name: string, reason: string): void {
+    this.#ruledOut.set(name, reason);
     this.#checkAllowed(name);
   }
 
   #checkAllowed(name: string): void {
-    const refusal = this.#ruledOut.get(name);
-    if (refusal === undefined || !this.#counts.has(name)) return;
-    this.#complain(`"${name}" is delivered, although it was refused with ${refusal}`);
+    const reason = this.#ruledOut.get(name);
+    if (reason === undefined || !this.#counts.has(name)) return;
+    this.#complain(`"${name}" is delivered, although it was ${reason}`);
   }
 
   /** The name of a message is its body without the dots at the end. */
@@ -103,7 +115,8 @@ export class QueueModel {
     }
   }
 
-  #noteShown({ body, offset, properties }: Shown): void {
+  #noteShown({ body, offset, properties, storedMs }: Shown): void {
+    if (storedMs < (this.dueMs.get(body) ?? 0) - SKEW_MS) this.early ??= body;
     const content = properties + body;
     this.note(offset, body);
     if (content !== (this.#contents.get(offset) ?? content)) {
@@ -123,7 +136,7 @@ export class QueueModel {
       }
       return true;
     }
-    if (isSetBack(answer, this.next) && (await client.seek(this.topic))) return false;
+    if (isSetBack(client, answer, this.next) && (await client.seek(this.topic))) return false;
     // A slave or a former master may have nothing new for ever.
     const isAtEnd = answer?.code === responseCodes.PULL_NOT_FOUND;
     const isWell =
@@ -142,7 +155,7 @@ export function readQueue(client: GroupClient, topic: string, from: number): Pro
       const answer = await client.pull(topic, offset);
       if (answer?.code !== responseCodes.SUCCESS) await client.pause(50);
       if (answer?.fields['nextBeginOffset'] === undefined) return undefined;
-      if (isSetBack(answer, offset)) return void (await client.seek(topic));
+      if (isSetBack(client, answer, offset)) return void (await client.seek(topic));
       shown.push(...messagesIn(answer.body));
       const next = Number(answer.fields['nextBeginOffset']);
       if (next < offset || next >= Number(answer.fields['maxOffset'])) return shown;
@@ -152,15 +165,18 @@ export function readQueue(client: GroupClient, topic: string, from: number): Pro
 }
 
 /** After a loss of the log's end. These readers have seen nothing that is lost, so they seek. */
-function isSetBack(answer: Command | undefined, offset: number): boolean {
+function isSetBack(client: GroupClient, answer: Command | undefined, offset: number): boolean {
   const { maxOffset, nextBeginOffset } = answer?.fields ?? {};
-  return Number(nextBeginOffset) < offset && offset <= Number(maxOffset);
+  const isBack = Number(nextBeginOffset) < offset && offset <= Number(maxOffset);
+  if (isBack) client.onLossReported(`a reader is set back from ${offset} to ${nextBeginOffset}`);
+  return isBack;
 }
 
 function messagesIn(records: Buffer): Shown[] {
-  return Array.from(decodeRecords(records), ({ body, properties, queueOffset }) => ({
-    offset: queueOffset,
-    body: body.toString(),
-    properties: String(properties),
+  return Array.from(decodeRecords(records), (record) => ({
+    offset: record.queueOffset,
+    body: record.body.toString(),
+    properties: String(record.properties),
+    storedMs: record.storeTimestamp,
   }));
 }

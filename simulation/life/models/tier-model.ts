@@ -92,7 +92,7 @@ export class TierModel implements Model {
     const isClean = (): boolean => info !== undefined && countFiles() === countAttempts();
     const isUploaded = (): boolean => info?.has('tierDueTimestamp') === false;
     // Without epochs, a new master uploads only when it knows that the former one is silent.
-    if (cluster.modeName === 'configured') {
+    if (!cluster.hasElections) {
       await cluster.simulation.run(FORMER_MASTER_MS, isUploaded);
     }
     // Each damaged file of the log costs one failed upload and its pause.

@@ -2,7 +2,6 @@
  * The pulling consumers of all features name a zone, and go where brokers suggest. Their own models
  * check the messages. A slave moves no offset, and keeps no reader beyond its lease.
  */
-import { generationOf } from '../../../protocol/bodies/mod.ts';
 import { type Command, PULL_FLAG, responseCodes } from '../../../protocol/mod.ts';
 import { RemotingClient } from '../../../remoting/mod.ts';
 import type { Host } from '../../host.ts';
@@ -15,6 +14,7 @@ import {
   TIMEOUTS,
 } from '../group-client.ts';
 import type { Stage } from '../stage.ts';
+import { TwoSites } from '../two-sites.ts';
 import type { Model } from './model.ts';
 
 /** A broker with a new disk gets a new id. */
@@ -31,7 +31,8 @@ interface Visit {
   readonly life: number;
   readonly terms: Fields;
   untilMs?: number | undefined;
-  generation?: number;
+  /** How often the sites had changed their roles. */
+  swaps?: number;
 }
 
 export class ZoneModel implements Model {
@@ -93,9 +94,9 @@ export class ZoneModel implements Model {
   #checkLease(visit: Visit, startMs: number): void {
     const [{ cluster, complain }, { host }] = [this.#stage, visit];
     // A former primary may have copied its queues anew, and a lease belongs to a queue.
-    const generation = generationOf(cluster.termOf(host));
-    if (generation > (visit.generation ?? 0)) visit.untilMs = undefined;
-    visit.generation = Math.max(0, generation);
+    const swaps = cluster instanceof TwoSites ? cluster.swaps : 0;
+    if (swaps !== visit.swaps) visit.untilMs = undefined;
+    visit.swaps = swaps;
     visit.untilMs ??= cluster.simulation.nowMs + LEASE_MS;
     if (startMs > visit.untilMs) complain(`${host.name} keeps a reader beyond its lease`);
   }

@@ -21,6 +21,8 @@ const SKIPS: readonly Rule[] = ['lost', 'lag too low', 'healthy but stuck'];
 const STALE_MS = 65_000;
 /** The faults after which a name server may list no broker of a group. */
 const HIDE_GROUPS = /name server|killed|stopped|cut off from (?:all|the other)|rolling/;
+const STANDBY_FAULT: FaultName =
+  'broker group of the standby killed, and its name servers restarted';
 const LAYOUT_CHANGES: readonly ChangeName[] = [
   'more queues',
   'fewer queues',
@@ -83,6 +85,32 @@ const table = {
     },
   },
 
+  'offsets outlive the deletion of their group at a broker group that is away': {
+    seed: 249,
+    rules: SKIPS,
+    explains: forEachMessage((_, { first }, history) =>
+      history
+        .deletionsOf('group', first.group)
+        .some((it) => it.atMs <= first.atMs && listFaults(history, it.askedMs).length > 0),
+    ),
+  },
+
+  'a topic that is made again gets the waiting messages of the deleted one': {
+    seed: 125,
+    rules: ['undeleted'],
+    explains: ({ messages }) =>
+      messages.every((it) => it.send.dueMs !== undefined || it.acknowledged?.isPending),
+  },
+
+  'the name server of a standby hides a broker group of the primary': {
+    seed: 259,
+    rules: ['late', 'disordered'],
+    explains: ({ messages }, history) =>
+      listBetween(history, messages).some(
+        ({ what }) => what === STANDBY_FAULT,
+      ),
+  },
+
   'an added broker group gets no settings of consumer groups': {
     seed: 8,
     rules: ['change missed', 'disordered'],
@@ -133,7 +161,7 @@ const table = {
 
   'a member with an older filter passes what a newer member wants': {
     seed: 0,
-    rules: SKIPS,
+    rules: [...SKIPS, 'disordered'],
     explains: forEachMessage(({ send }, { members }) =>
       members.some(({ tags }) => tags?.includes(send.tag ?? '') === false),
     ),
@@ -211,7 +239,7 @@ function isBehindProxy(subscription: Subscription | undefined): boolean {
 }
 
 /** The disturbances that may have changed a route between the sends of two messages. */
-function listBetween(history: History, [earlier, later]: readonly Message[]) {
+function listBetween(history: History, [earlier, later = earlier]: readonly Message[]) {
   const fromMs = (earlier?.send.atMs ?? 0) - STALE_MS;
   const untilMs = later?.send.atMs ?? 0;
   return history.all('disturbed').filter((it) => it.atMs > fromMs && it.askedMs < untilMs);

@@ -1,6 +1,6 @@
 /** Lets the first messages of all topics expire. A new group begins differently in such a topic. */
 import * as admin from '../../admin/mod.ts';
-import { Producer } from '../../client/mod.ts';
+import { type MessageQueue, type OutgoingMessage, Producer } from '../../client/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { Violation } from '../life/violation.ts';
@@ -20,13 +20,15 @@ export async function expireFirstMessages(
   const topics = world.plan.topics.filter(({ type }) => type === 'NORMAL' || type === 'FIFO');
   await using producer = Producer.start(runtime, { nameServers });
   await using remoting = new RemotingClient(runtime);
+  const send = (message: OutgoingMessage, queue: MessageQueue) =>
+    world.administrator.insist('fill a topic', () => producer.send(message, { queue }));
   await admin.createTopic(connection, FILLER.topic, { readQueues: 1, writeQueues: 1 });
   for (const { name: topic, type } of topics) {
     const message = { topic, body: 'expired', messageGroup: type === 'FIFO' ? 'old' : undefined };
-    for (const queue of await producer.queues(topic)) await producer.send(message, { queue });
+    for (const queue of await producer.queues(topic)) await send(message, queue);
   }
   for (const queue of await producer.queues(FILLER.topic)) {
-    for (let count = 0; count < FILLERS; count++) await producer.send(FILLER, { queue });
+    for (let count = 0; count < FILLERS; count++) await send(FILLER, queue);
   }
 
   const keepFor = (hours: number) =>

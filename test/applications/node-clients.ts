@@ -83,7 +83,9 @@ export function startPopConsumer(
   membership: Membership,
   handle: Handler,
 ): Promise<ConsumingClient> {
-  return PopConsumer.start(access.runtime, consumerOptionsOf(access, membership, handle));
+  // A message that was given back comes with its offset in the retry queue, which it does not name.
+  const options = consumerOptionsOf(access, membership, (body) => handle(body));
+  return PopConsumer.start(access.runtime, options);
 }
 
 function optionsOf({ nameServers, credentials }: Access) {

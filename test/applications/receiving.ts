@@ -13,7 +13,8 @@ export interface ReceivingPlan extends Membership {
   readonly isMoody?: boolean | undefined;
 }
 
-const SLOW = { oneIn: 25, msMax: 3000 };
+/** Seldom enough to work off a backlog. */
+const SLOW = { oneIn: 25, msMax: 3000, betweenMs: 10_000 };
 const FAILS_ONE_IN = 25;
 /** A failure holds up an ordered queue, which needs time to catch up. */
 const BETWEEN_ORDERED_FAILURES_MS = 40_000;
@@ -31,6 +32,7 @@ export async function startReceiving(
   const { group, member, topic, from, tags, isOrdered, withinMs, isMoody } = plan;
   const failed = new Set<string>();
   let mayFailFromMs = 0;
+  let maySleepFromMs = 0;
   const fails = (id: string): boolean => {
     if (!isMoody || failed.has(id) || clock.wallMs() < mayFailFromMs) return false;
     if (random.below(FAILS_ONE_IN) > 0) return false;
@@ -40,7 +42,10 @@ export async function startReceiving(
   };
   const handle: Handler = async (body, place) => {
     const [id = ''] = body.split(' ', 1);
-    if (isMoody && random.below(SLOW.oneIn) === 0) await sleep(clock, random.below(SLOW.msMax));
+    if (isMoody && clock.wallMs() >= maySleepFromMs && random.below(SLOW.oneIn) === 0) {
+      maySleepFromMs = clock.wallMs() + SLOW.betweenMs;
+      await sleep(clock, random.below(SLOW.msMax));
+    }
     const hasFailed = fails(id);
     write({ type: 'delivered', id, group, member, place, ...(hasFailed && { hasFailed }) });
     return !hasFailed;

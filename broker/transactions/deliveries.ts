@@ -25,6 +25,30 @@ export function findDelivery(
   half: DecodedRecord,
   properties: PropertyList,
 ): DecodedRecord | undefined {
+  return listEqualCommits(store, half, properties, half.logOffset).next().value;
+}
+
+/**
+ * Whether `half` is a try that its client had given up, and that reached the broker only after the
+ * next try was committed. A message that is reused for a later transaction is born later.
+ */
+export function isOvertaken(
+  store: SearchedStore,
+  half: DecodedRecord,
+  properties: PropertyList,
+): boolean {
+  return listEqualCommits(store, half, properties, -1).some(
+    ({ bornTimestamp }) => Number(bornTimestamp) > Number(half.bornTimestamp),
+  );
+}
+
+/** The newest first. */
+function* listEqualCommits(
+  store: SearchedStore,
+  half: DecodedRecord,
+  properties: PropertyList,
+  afterOffset: number,
+): Generator<DecodedRecord, undefined> {
   const id = Buffer.from(properties.get(PROPERTY.UNIQUE_KEY) ?? '');
   const key = keyOf(properties, half);
   const owner = properties.get(PROPERTY.OWNER) ?? '';
@@ -33,13 +57,12 @@ export function findDelivery(
     if (!store.topicNames.has(topic)) continue;
     const hash = store.keys.hashOf(store.topic(topic), id, 0, id.length);
     for (const logOffset of store.keys.findNewest(hash, 0, HITS_MAX)) {
-      const found = logOffset > half.logOffset ? findCommitted(store, logOffset) : undefined;
+      const found = logOffset > afterOffset ? findCommitted(store, logOffset) : undefined;
       if (found === undefined) continue;
       const named = new PropertyList().read(found.properties);
-      if (keyOf(named, found, undefined, owner) === key) return found;
+      if (keyOf(named, found, undefined, owner) === key) yield found;
     }
   }
-  return undefined;
 }
 
 function findCommitted(store: SearchedStore, logOffset: number): DecodedRecord | undefined {

@@ -20,7 +20,7 @@ import { MessageReader } from '../storing/message-reader.ts';
 import { immunityMs } from './half-messages.ts';
 import { topicOf } from './message-key.ts';
 import type { Decision } from './transaction-counts.ts';
-import type { Transactions } from './transactions.ts';
+import type { EndResult, Transactions } from './transactions.ts';
 
 type Table = typeof brokerRequests;
 type Header = Pick<
@@ -94,7 +94,19 @@ export function endTransaction(
   const half = findHalf(parts, header, reader, userName);
   if (half instanceof Failure) throw half;
   requireInTime(parts, header, half, immunityMs(reader.properties));
-  const result = parts.transactions.end(half, reader.properties, decision);
+  const { transactions } = parts;
+  const ofSend = header.fromTransactionCheck
+    ? transactions.decisionOfAnswer(half, reader.properties, decision)
+    : decision;
+  requireDone(parts, transactions.end(half, reader.properties, ofSend), ofSend, reader);
+}
+
+function requireDone(
+  parts: EndParts,
+  result: EndResult | 'noTopic',
+  decision: Decision,
+  reader: MessageReader,
+): void {
   if (result === 'conflict') throw new Failure('IllegalOperation', CONFLICTS[decision]);
   if (result === 'done') return;
   if (result === 'noTopic') {

@@ -148,3 +148,23 @@ test.each(pauses)('giving up a transaction does not end one that began %d ms lat
     expect(await textsIn(world)).toEqual(['one']);
   }),
 );
+
+test.each([
+  { bornMs: -1500, decidedBy: 'check', texts: ['one'] },
+  { bornMs: 0, decidedBy: 'check', texts: ['one', 'one'] },
+  { bornMs: -1500, decidedBy: 'producer', texts: ['one', 'one'] },
+])(
+  'an equal send after the commit, born $bornMs ms later and decided by a $decidedBy, gives $texts',
+  ({ bornMs, decidedBy, texts }) =>
+    withBroker(checksUpTo(99), async (world) => {
+      await end(world, await sendHalfWithKey(world, { key, text: 'one' }), COMMIT);
+      const late = await sendHalfWithKey(world, { key, text: 'one', skewMs: bornMs });
+      if (decidedBy === 'producer') await end(world, late, COMMIT);
+      await world.restart();
+      await using _ = await CheckedProducer.join(world.runtime, COMMIT);
+      await sleep(world.runtime.clock, 3000);
+      expect(await textsIn(world)).toEqual(texts);
+      const { body } = await world.ask('GET_BROKER_RUNTIME_INFO', {});
+      expect(body.toString()).toContain('"openTransactions":"0"');
+    }),
+);

@@ -45,7 +45,7 @@ import type { TimerTopic } from '../timers/timer-topic.ts';
 import type { Topics } from '../topics/topics.ts';
 import { CheckRounds, type LossesPort, type Place } from './check-rounds.ts';
 import { propertiesOfCopy, removeCheckState } from './copies.ts';
-import { findDelivery, type SearchedStore } from './deliveries.ts';
+import { findDelivery, isOvertaken, type SearchedStore } from './deliveries.ts';
 import {
   encodeEnded,
   type HalfMessage,
@@ -271,6 +271,12 @@ export class Transactions implements LogTable {
     if (decision === 'commit') return delivery === undefined ? 'conflict' : 'done';
     // The commit of another send of an equal message does not contradict this rollback.
     return delivery?.bornTimestamp === record.bornTimestamp ? 'conflict' : 'done';
+  }
+
+  /** The answer to a check is about the message. If a later try has delivered it, this send must not. */
+  decisionOfAnswer(record: DecodedRecord, properties: PropertyList, answer: Decision): Decision {
+    const isLate = answer === 'commit' && isOvertaken(this.#parts.store, record, properties);
+    return isLate ? 'rollback' : answer;
   }
 
   /** Counts a producer's answer "unknown" to a check. */

@@ -16,6 +16,7 @@ export interface RunningGroup {
   plan: ConsumerPlan;
   /** The oldest first. */
   readonly members: ConsumingClient[];
+  readonly hangsMs: number[];
 }
 
 const PAUSE_MS = 400;
@@ -67,14 +68,21 @@ export class Applications {
   }
 
   async startGroup(topic: TopicPlan, plan: ConsumerPlan): Promise<void> {
-    const group = { topic, plan, members: [] };
+    const group = { topic, plan, members: [], hangsMs: [] };
     for (let count = 0; count < plan.members; count++) await this.addMember(group);
     this.groups.push(group);
   }
 
-  async addMember({ topic, plan, members }: RunningGroup): Promise<void> {
+  async addMember({ topic, plan, members, hangsMs }: RunningGroup): Promise<void> {
     const member = `${plan.kind}#${this.#count++}`;
-    const receiving = { ...plan, member, topic: topic.name, withinMs: WITHIN_MS, isMoody: true };
+    const receiving = {
+      ...plan,
+      member,
+      topic: topic.name,
+      withinMs: WITHIN_MS,
+      isMoody: true,
+      hangsMs,
+    };
     members.push(await startReceiving(this.#access, receiving, this.#write));
   }
 

@@ -28,6 +28,7 @@ export interface Change extends Cost {
 const ROUTE_MS = 30_000;
 /** Longer than the delays, the first retries and the checks of transactions. */
 const RETURN_MS = 70_000;
+const HANG_MS = 50_000;
 const QUOTA = { perSecond: 20, backlog: 1600 };
 
 const table = {
@@ -97,6 +98,16 @@ const table = {
     run(subject) {
       subject.group.plan = { ...subject.group.plan, tags: TAGS };
       return release(subject);
+    },
+  },
+
+  'one handler hangs': {
+    // The other consumers handle one message after another.
+    fits: ({ group: { plan } }) => !plan.isOrdered && consumerKinds[plan.kind].choosesStart,
+    isHarmless: true,
+    run({ world, group }) {
+      group.hangsMs.push(HANG_MS);
+      return world.cluster.sleep(HANG_MS);
     },
   },
 

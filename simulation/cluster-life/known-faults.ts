@@ -106,9 +106,7 @@ const table = {
     seed: 259,
     rules: ['late', 'disordered'],
     explains: ({ messages }, history) =>
-      listBetween(history, messages).some(
-        ({ what }) => what === STANDBY_FAULT,
-      ),
+      listBetween(history, messages).some(({ what }) => what === STANDBY_FAULT),
   },
 
   'an added broker group gets no settings of consumer groups': {
@@ -171,6 +169,14 @@ const table = {
     seed: 0,
     rules: ['twice'],
     explains: ({ messages }) => isSentBy(messages, 'node'),
+  },
+
+  'a slow handler of the Node consumer holds up its queue': {
+    seed: 0,
+    rules: ['late'],
+    explains: ({ messages, subscription }, history) =>
+      subscription?.first.member.startsWith('node#') === true &&
+      listBetween(history, messages).some(({ what }) => what === 'one handler hangs'),
   },
 
   'a group with a backlog takes the whole quota of a topic': {

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { Admin } from '../../client/admin/admin.ts';
 import { Member } from '../../client/consumer/member.ts';
 import { Progress } from '../../client/consumer/progress.ts';
+import { BrokerPin } from '../../client/producer/broker-pin.ts';
 import { Routes } from '../../nameserver/routes.ts';
 import { MASTER_ID } from '../../protocol/mod.ts';
 import { OK } from '../../proxy/api/status.ts';
@@ -83,6 +84,12 @@ const defects: Record<string, Defect> = {
     found: /^lost/,
     seed: 3,
     plant: () => replace(Member.prototype, 'handBack', () => () => Promise.resolve(true)),
+  },
+
+  'an idempotent producer repeats a send in another broker group': {
+    found: /^twice/,
+    seed: 1,
+    plant: () => replace(BrokerPin.prototype, 'noteDoubt', () => () => undefined),
   },
 
   'the admin layer overlooks the last broker group': {

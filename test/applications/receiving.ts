@@ -11,6 +11,8 @@ export interface ReceivingPlan extends Membership {
   readonly withinMs?: number | undefined;
   /** Its handler is sometimes slow, and sometimes fails at a message that this member has not seen. */
   readonly isMoody?: boolean | undefined;
+  /** For each entry that appears here, a handler hangs for so many milliseconds, and then fails. */
+  readonly hangsMs?: number[] | undefined;
 }
 
 /** Seldom enough to work off a backlog. */
@@ -46,8 +48,10 @@ export async function startReceiving(
       maySleepFromMs = clock.wallMs() + SLOW.betweenMs;
       await sleep(clock, random.below(SLOW.msMax));
     }
-    const hasFailed = fails(id);
+    const hangMs = plan.hangsMs?.shift();
+    const hasFailed = hangMs !== undefined || fails(id);
     write({ type: 'delivered', id, group, member, place, ...(hasFailed && { hasFailed }) });
+    if (hangMs !== undefined) await sleep(clock, hangMs);
     return !hasFailed;
   };
   const askedMs = clock.wallMs();

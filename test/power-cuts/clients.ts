@@ -1,6 +1,7 @@
 /**
- * All clients of a broker that loses power, and their complaints. Most are the models of the simulator.
- * They allow no loss, so without `flush: Sync` their messages count only when they are flushed.
+ * All clients of a broker that loses power, and their complaints. The checker of histories judges the
+ * clients of one queue. The others are the models of the simulator. These allow no loss, so without
+ * `flush: Sync` their messages count only when they are flushed.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
@@ -11,9 +12,14 @@ import { KeyModel } from '../../simulation/life/models/key-model.ts';
 import { LiteModel } from '../../simulation/life/models/lite-model.ts';
 import type { Model } from '../../simulation/life/models/model.ts';
 import { PopModel } from '../../simulation/life/models/pop-model.ts';
-import { Ledger } from './ledger.ts';
+import { check, describeViolations, type Rule } from '../history/checker.ts';
+import type { Event } from '../history/events.ts';
+import { Recording } from '../history/recording.ts';
+import { QueueClients } from './queue-clients.ts';
 
 const WAIT_MS_MAX = 30_000;
+/** They hold only once the consumer has had its time. */
+const FINAL_RULES: readonly Rule[] = ['lost', 'skipped'];
 
 export interface Counts {
   /** Messages of all kinds. */
@@ -33,62 +39,80 @@ export class Clients {
   readonly #broker: string;
   readonly #isSync: boolean;
   readonly #auditor: GroupClient;
-  readonly #ledger: Ledger;
+  readonly #recording = new Recording(() => performance.now());
+  readonly #queue = new QueueClients(this.#recording.write);
   readonly #admin = new AdminModel(this.#complain);
   readonly #models: Model[] = [this.#admin];
   readonly #kinds = new MessageKinds();
   /** When the messages of `#kinds` were acknowledged, unless a cut may have taken them. */
   readonly #promised = new Map<string, number>();
+  /** The ids in the queue when it was last read. */
+  #stored = new Set<string>();
   #lastStartMs = 0;
 
   constructor(broker: string, isSync: boolean) {
     this.#broker = broker;
     this.#isSync = isSync;
     this.#auditor = this.#connect();
-    this.#ledger = new Ledger(this.#complain, isSync);
     // A lost end of the log can undo a pop or its acknowledgement. Every message must still come.
     const ofPop = isSync ? this.#complain : () => undefined;
     this.#models.push(new KeyModel(this.#complain), new PopModel(ofPop));
     if (isSync) this.#models.push(new LiteModel(this.#complain));
   }
 
-  get ledgerCounts(): Partial<Counts> {
-    return this.#ledger.counts;
+  get queueCounts(): Omit<Counts, 'changes'> {
+    const history = this.#recording.read();
+    const violations = check(history);
+    const count = (rule: Rule): number =>
+      new Set(violations.flatMap((it) => (it.rule === rule ? it.messages : []))).size;
+    const cutOff = [...history.messages.values()].filter(
+      (it) => it.acknowledged && !this.#stored.has(it.send.id) && history.mayBeGone(it),
+    );
+    return {
+      acknowledged: history.all('acknowledged').length,
+      lost: count('misplaced'),
+      lostAtTheEnd: cutOff.length,
+      skipped: count('skipped'),
+    };
   }
 
   /** Resolves when messages of all kinds are acknowledged. */
   async start(): Promise<void> {
     const Client = this.#isSync ? GroupClient : FlushAwaitingClient;
-    await inTime(this.#ledger.start(() => this.#connect()));
+    await inTime(this.#queue.start(() => this.#connect()));
     for (const model of this.#models) await inTime(model.start?.(() => this.#connect(Client)));
     this.#kinds.onAcknowledged = (name) => this.#promised.set(name, performance.now());
     this.#kinds.start(this.#runtime, { broker: this.#broker, senders: 4, pauseMs: 60 });
-    this.#ledger.isSending = true;
+    this.#queue.isSending = true;
     if (await until(() => Object.values(this.#kinds.counts()).every((count) => count > 0))) return;
     throw new Error(`Cannot send all kinds of messages: ${JSON.stringify(this.#kinds.counts())}`);
   }
 
   onCut(): void {
-    this.#ledger.isSending = false;
+    this.#queue.isSending = false;
   }
 
   /** Compares what the broker shows with what it has promised before its start at `startMs`. */
   async audit(startMs: number): Promise<void> {
-    const keptUntilMs = (await inTime(this.#ledger.compare(this.#auditor))) ?? this.#lastStartMs;
+    await this.#readQueue();
+    const keptUntilMs = Math.max(this.#findNewestSurvivorMs(), this.#lastStartMs);
+    const losesFromMs = this.#isSync ? undefined : keptUntilMs;
+    this.#recording.write({ type: 'disturbed', what: 'power cut', askedMs: startMs, losesFromMs });
+    this.#judge((rule) => !FINAL_RULES.includes(rule));
     this.#lastStartMs = startMs;
     for (const [name, atMs] of this.#isSync ? [] : this.#promised) {
       if (atMs >= keptUntilMs && atMs < startMs) this.#promised.delete(name);
     }
-    this.#ledger.isSending = true;
+    this.#queue.isSending = true;
     await this.#auditModels();
   }
 
   /** Waits until all has been delivered, and checks it. */
   async finish(): Promise<Counts> {
-    for (const sender of [this.#ledger, ...this.#models]) sender.isSending = false;
+    for (const sender of [this.#queue, ...this.#models]) sender.isSending = false;
     this.#kinds.isOver = true;
     await sleep(OUTCOME_MS);
-    await inTime(this.#ledger.compare(this.#auditor));
+    await this.#readQueue();
     await this.#auditModels();
     await until(() => this.#models.every(({ isDrained }) => isDrained !== false));
     for (const model of this.#models) {
@@ -102,16 +126,31 @@ export class Clients {
     for (const name of lost.filter(isPromised)) this.#complain(`"${name}" is lost`);
     for (const name of unwanted.filter(isWrong)) this.#complain(`"${name}" was delivered`);
     for (const name of early) this.#complain(`early: ${name}`);
-    const { counts, unconsumed } = this.#ledger;
-    if (unconsumed > 0) this.#complain(`the consumer has skipped ${unconsumed} messages`);
+    this.#judge(() => true);
+    const counts = this.queueCounts;
     const ofKinds = Object.values(this.#kinds.counts());
     return {
       acknowledged: ofKinds.reduce((sum, count) => sum + count, counts.acknowledged),
       changes: this.#admin.worked,
       lost: counts.lost + lost.filter(isPromised).length,
       lostAtTheEnd: counts.lostAtTheEnd + lost.filter((name) => !isPromised(name)).length,
-      skipped: unconsumed,
+      skipped: counts.skipped,
     };
+  }
+
+  async #readQueue(): Promise<void> {
+    this.#stored = new Set(await inTime(this.#queue.list(this.#auditor)));
+  }
+
+  /** When it was sent. All that was acknowledged before is earlier in the log, so it must be there too. */
+  #findNewestSurvivorMs(): number {
+    const isSurvivor = (it: Event): boolean => it.type === 'send' && this.#stored.has(it.id);
+    return this.#recording.events.findLast(isSurvivor)?.atMs ?? 0;
+  }
+
+  #judge(isDue: (rule: Rule) => boolean): void {
+    const violations = check(this.#recording.events).filter(({ rule }) => isDue(rule));
+    for (const line of describeViolations(violations)) this.#complain(line);
   }
 
   async #auditModels(): Promise<void> {

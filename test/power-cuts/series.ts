@@ -63,7 +63,7 @@ try {
 await kill(broker);
 machine[Symbol.dispose]();
 const result: Result = {
-  ...(counts ?? clients.ledgerCounts),
+  ...(counts ?? clients.queueCounts),
   cuts,
   complaints: [...clients.complaints],
 };

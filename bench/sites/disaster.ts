@@ -3,11 +3,13 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { applyPromotion, previewPromotion } from '../../admin/mod.ts';
 import { decodeRecords } from '../../protocol/mod.ts';
+import { check, describeViolations } from '../../test/history/checker.ts';
+import { Recording } from '../../test/history/recording.ts';
 import { storedByQueue } from '../admin.ts';
-import { BENCH_GROUP, BENCH_QUEUES, BENCH_TOPIC } from '../frames.ts';
+import { BENCH_GROUP, BENCH_TOPIC } from '../frames.ts';
 import { spreadOf } from '../statistics.ts';
 import { hostOf } from './network.ts';
-import { type Acknowledged, bodyOf, FRAMES, sendNumbered } from './numbered-load.ts';
+import { bodyOf, FRAMES, placeAt, sendNumbered } from './numbered-load.ts';
 import { addressOf, type Sites } from './sites.ts';
 
 const PER_SECOND = 10_000;
@@ -20,29 +22,43 @@ export async function disaster(sites: Sites, rounds: number): Promise<void> {
   await sites.load({ ratePerSecond: PER_SECOND / 2, seconds: 3 });
   await sites.untilReady('west');
   const ms = rounds * ROUND_MS;
-  const sending = sendNumbered(hostOf('east', 1), PER_SECOND, (2 * ms * PER_SECOND) / 1000);
+  const starts = await storedByQueue(addressOf('east'));
+  const recording = new Recording();
+  const { write } = recording;
+  const sending = sendNumbered(hostOf('east', 1), PER_SECOND, (2 * ms * PER_SECOND) / 1000, write);
   const agesMs = await watchAge(sites, ms);
   const killedMs = Date.now();
   // Without the cut, the kernel would still deliver what the dead master has written.
   await Promise.all([sites.link.cut(), sites.processes.east.kill()]);
-  const all = await sending;
+  await sending;
   const preview = await previewPromotion(sites.admins.west);
   const reportedMs = preview[0]?.completeUntilMs ?? assert.fail('The standby reports no time');
   await applyPromotion(sites.admins.west, preview);
-  const queues = await readAll(sites);
-  const lost = all.filter(
-    ({ number, queueOffset }) => queues[number % BENCH_QUEUES]?.[queueOffset] !== number % FRAMES,
-  );
-  const isPromised = ({ atMs }: Acknowledged): boolean => atMs < reportedMs;
+  write({ type: 'disturbed', what: 'promotion', askedMs: killedMs, losesFromMs: reportedMs });
+  for (const [queueId, end] of (await storedByQueue(addressOf('west'))).entries()) {
+    const place = placeAt(queueId, starts[queueId] ?? 0);
+    const askedMs = Date.now();
+    write({
+      type: 'listed',
+      topic: BENCH_TOPIC,
+      place,
+      askedMs,
+      ids: await readIds(sites, place, end),
+    });
+  }
+  const history = recording.read();
+  const all = history.all('acknowledged');
+  const kept = new Set(history.all('listed').flatMap(({ ids }) => ids));
+  const promised = all.filter(({ atMs }) => atMs < reportedMs);
   console.log({
     perSecond: Math.round((1000 * all.length) / ms),
     ageMs: spreadOf(agesMs),
     ageAtKillMs: killedMs - reportedMs,
-    acknowledgedBeforeThatTime: all.filter(isPromised).length,
-    lostOfThose: lost.filter(isPromised).length,
-    lostInAll: lost.length,
+    acknowledgedBeforeThatTime: promised.length,
+    lostInAll: all.filter(({ id }) => !kept.has(id)).length,
   });
-  assert(all.some(isPromised) && !lost.some(isPromised), 'The reported time is wrong');
+  assert(promised.length > 0, 'The reported time is before the load');
+  assert.deepEqual(describeViolations(check(history)), []);
 }
 
 /** Each reported time counts until the next answer has come, so no moment had a higher age. */
@@ -57,22 +73,24 @@ async function watchAge(sites: Sites, ms: number): Promise<number[]> {
   return agesMs;
 }
 
-/** The number in each body at the west, by queue and offset; NaN for another body. */
-async function readAll(sites: Sites): Promise<number[][]> {
-  const address = addressOf('west');
+/** Reads a queue at the west. Bodies repeat, so each gets the number that is nearest to the last one. */
+async function readIds(
+  sites: Sites,
+  { queueId, offset }: ReturnType<typeof placeAt>,
+  end: number,
+): Promise<string[]> {
   const pull = { consumerGroup: BENCH_GROUP, topic: BENCH_TOPIC, maxMsgNums: 32, sysFlag: 4 };
   const rest = { subscription: '*', subVersion: 0, commitOffset: 0, suspendTimeoutMillis: 0 };
-  const readQueue = async (end: number, queueId: number): Promise<number[]> => {
-    const numbers: number[] = [];
-    while (numbers.length < end) {
-      const header = { ...pull, ...rest, queueId, queueOffset: numbers.length };
-      const answer = await sites.ask(address, 'PULL_MESSAGE', header);
-      for (const { body } of decodeRecords(answer.body)) {
-        const number = Number.parseInt(body.toString('latin1', 0, 12), 10);
-        numbers.push(body.equals(bodyOf(number)) ? number : NaN);
-      }
+  const ids: string[] = [];
+  for (let number = 0; offset + ids.length < end;) {
+    const header = { ...pull, ...rest, queueId, queueOffset: offset + ids.length };
+    const answer = await sites.ask(addressOf('west'), 'PULL_MESSAGE', header);
+    for (const { body } of decodeRecords(answer.body)) {
+      const frame = Number.parseInt(body.toString('latin1', 0, 12), 10);
+      const isWhole = body.equals(bodyOf(frame));
+      if (isWhole) number = frame + FRAMES * Math.round((number - frame) / FRAMES);
+      ids.push(isWhole ? String(number) : 'damaged message');
     }
-    return numbers;
-  };
-  return Promise.all((await storedByQueue(address)).map(readQueue));
+  }
+  return ids;
 }

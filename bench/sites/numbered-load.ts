@@ -1,7 +1,8 @@
-/** Signed sends over TLS at a fixed rate. Unlike the C load, it notes when each was acknowledged. */
+/** Signed sends over TLS at a fixed rate. Unlike the C load, it writes a history. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from 'node:tls';
 import { brokerRequests } from '../../protocol/mod.ts';
+import type { Write } from '../../test/history/events.ts';
 import { frameOf } from '../../test/processes/wire.ts';
 import { APPLICATION, BENCH_QUEUES, BENCH_TOPIC, signedFields } from '../frames.ts';
 
@@ -22,12 +23,6 @@ export const SEND = {
   i: '',
 };
 
-export interface Acknowledged {
-  readonly number: number;
-  readonly atMs: number;
-  readonly queueOffset: number;
-}
-
 interface AnswerHeader {
   readonly code: number;
   readonly opaque: number;
@@ -36,27 +31,40 @@ interface AnswerHeader {
 
 export const bodyOf = (number: number): Buffer => Buffer.allocUnsafe(1024).fill(`${number} `);
 
-/** Ends with its connection, or after `countMax` messages. */
-export async function sendNumbered(host: string, perSecond: number, countMax: number) {
-  const all: Acknowledged[] = [];
+export const placeAt = (queueId: number, offset: number) => ({
+  brokerGroup: 'bench',
+  queueId,
+  offset,
+});
+
+/** Ends with its connection, or after `countMax` messages. The id of a message is its number. */
+export async function sendNumbered(
+  host: string,
+  perSecond: number,
+  countMax: number,
+  write: Write,
+): Promise<void> {
   const frames = Array.from({ length: FRAMES }, (_, number) => frameFor(number));
   const opaqueAt = frameFor(0).indexOf(String(FIRST_OPAQUE));
   const takeFrame = (number: number): Buffer => {
     const frame = frames[number % FRAMES] as Buffer;
     frame.write(String(FIRST_OPAQUE + number), opaqueAt, 'latin1');
+    write({ type: 'send', id: String(number), client: 'load', topic: BENCH_TOPIC });
     return frame;
   };
   const socket = connect({ host, port: 10_911, rejectUnauthorized: false }).setNoDelay();
   let [sent, answered, rest] = [0, 0, Buffer.alloc(0)];
   socket.on('error', () => socket.destroy());
   socket.on('data', (bytes: Buffer) => {
-    const atMs = Date.now();
     rest = Buffer.concat([rest, bytes]);
     for (; rest.length >= 4 && rest.length >= 4 + rest.readInt32BE(); answered++) {
       const json = rest.toString('latin1', 8, 8 + rest.readUIntBE(5, 3));
       const { code, extFields, opaque } = JSON.parse(json) as AnswerHeader;
       const number = opaque - FIRST_OPAQUE;
-      if (code === 0) all.push({ number, atMs, queueOffset: Number(extFields.queueOffset) });
+      if (code === 0) {
+        const place = placeAt(number % BENCH_QUEUES, Number(extFields.queueOffset));
+        write({ type: 'acknowledged', id: String(number), place });
+      }
       rest = rest.subarray(4 + rest.readInt32BE());
     }
   });
@@ -67,7 +75,6 @@ export async function sendNumbered(host: string, perSecond: number, countMax: nu
     socket.write(Buffer.concat(Array.from({ length }, () => takeFrame(sent++))));
   }
   socket.destroy();
-  return all;
 }
 
 function frameFor(number: number): Buffer {

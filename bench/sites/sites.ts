@@ -74,7 +74,8 @@ export class Sites implements AsyncDisposable {
       this.processes[site].add(name, gantry(command, { namespace: this.link.namespaceOf(site) }));
     }
     for (let number = 1; number <= brokerCount; number++) {
-      await this.startBroker(site, number, options);
+      // A new group waits for all brokers that it is told of.
+      await this.startBroker(site, number, { totalReplicas: brokerCount, ...options });
       await waitForMaster(`${host}:9878`, number);
     }
     if (site === 'west') return;

@@ -2,9 +2,13 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { switchOver } from '../../admin/mod.ts';
+import { check, describeViolations } from '../../test/history/checker.ts';
+import { longestPauseMs } from '../../test/history/figures.ts';
+import { Recording } from '../../test/history/recording.ts';
 import { makeTopics } from '../admin.ts';
 import { BENCH_GROUP, BENCH_TOPIC, manyTopic } from '../frames.ts';
 import { OTHER, SITES, type SiteName } from './network.ts';
+import { placeAt } from './numbered-load.ts';
 import { addressOf, type Sites } from './sites.ts';
 
 const PROBE_MS = 5;
@@ -42,18 +46,16 @@ async function addTopics(sites: Sites, site: SiteName, length: number): Promise<
 
 /** The longest time between two acknowledgements. */
 async function timePause(sites: Sites, to: SiteName): Promise<number> {
-  const offsets: number[] = [];
-  const watch = { isOn: true, lastMs: performance.now(), longestMs: 0 };
-  const note = (): void => {
-    watch.longestMs = Math.max(watch.longestMs, performance.now() - watch.lastMs);
-    watch.lastMs = performance.now();
-  };
+  const recording = new Recording(() => performance.now());
+  const start = { atMs: performance.now() };
+  const watch = { isOn: true };
   const probes = SITES.map(async (site) => {
-    for (; watch.isOn; await sleep(PROBE_MS)) {
+    for (let count = 0; watch.isOn; await sleep(PROBE_MS)) {
+      const id = `${site}.${count++}`;
+      recording.write({ type: 'send', id, client: site, topic: BENCH_TOPIC });
       const answer = await sites.send(site, BODY).catch(() => undefined);
-      if (answer === undefined) continue;
-      offsets.push(Number(answer.fields['queueOffset']));
-      note();
+      const place = answer && placeAt(0, Number(answer.fields['queueOffset']));
+      if (place !== undefined) recording.write({ type: 'acknowledged', id, place });
     }
   });
   // A consumer's commits reach the log until the last moment.
@@ -72,8 +74,10 @@ async function timePause(sites: Sites, to: SiteName): Promise<number> {
   } finally {
     watch.isOn = false;
   }
-  note();
+  const end = { atMs: performance.now() };
   await Promise.all(probes);
-  assert.equal(new Set(offsets).size, offsets.length, 'Two messages have one offset');
-  return Math.round(watch.longestMs);
+  const history = recording.read();
+  assert.deepEqual(describeViolations(check(history)), []);
+  const moments = [start, end, ...history.all('acknowledged')];
+  return Math.round(longestPauseMs(moments.toSorted((one, other) => one.atMs - other.atMs)));
 }

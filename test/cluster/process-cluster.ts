@@ -41,6 +41,12 @@ export class ProcessCluster implements RunningCluster<ProcessServer>, AsyncDispo
   readonly network: Network;
   /** For other files of the test, too. Its `ca.pem` has signed the servers' certificate. */
   readonly folder: string;
+  /** It may sign certificates of clients, too. */
+  readonly authority = makeCertificate({
+    commonName: 'authority',
+    nowMs: Date.now(),
+    validDays: 365,
+  });
   readonly cut?: (from: string, to: string, isOneWay?: boolean) => Promise<void>;
   readonly #open = new AsyncDisposableStack();
   /** The hosts that pass the connections of clients on. */
@@ -197,7 +203,7 @@ export class ProcessCluster implements RunningCluster<ProcessServer>, AsyncDispo
   }
 
   #addCertificates(): void {
-    const { folder, servers } = this;
+    const { folder, servers, authority: issuer } = this;
     const groups = this.#sites.flatMap((site) =>
       this.#electing.map(({ name }) => this.groupAddressOf(name, site)),
     );
@@ -205,7 +211,6 @@ export class ProcessCluster implements RunningCluster<ProcessServer>, AsyncDispo
       address.replace(/:\d+$/, ''),
     );
     const validity = { nowMs: Date.now(), validDays: 365 };
-    const issuer = makeCertificate({ commonName: 'authority', ...validity });
     const { cert, key } = makeCertificate({ commonName: 'servers', names, issuer, ...validity });
     writeFileSync(`${folder}/ca.pem`, issuer.cert);
     writeFileSync(`${folder}/server.pem`, cert);

@@ -3,11 +3,13 @@
  * message groups keep their order. The release level has more languages, and the search repeats each fault.
  */
 import { expect, test, vi } from 'vitest';
+import { ProcessCluster } from '../cluster/process-cluster.ts';
+import type { Settings } from '../cluster/spec.ts';
 import { isAtLeast, isSearch } from '../form.ts';
-import { Scratch } from '../processes/scratch.ts';
-import { Cluster } from './cluster.ts';
+import { startBalancer } from './balancer.ts';
 import { Driver, LANGUAGES, type Language } from './driver.ts';
-import { findOvertaken, Ledger, LOW_LOAD } from './ledger.ts';
+import { LOW_LOAD, Load } from './load.ts';
+import { failOver, PROXIED_GROUP, restartProxies, topicServersOf } from './proxied-group.ts';
 import { POLLING, Topic } from './topic.ts';
 
 const TYPES = ['NORMAL', 'FIFO'] as const;
@@ -18,43 +20,38 @@ const languages: readonly Language[] = isAtLeast('release')
 /** Their failovers take a minute. */
 const liteLanguages: readonly Language[] = isAtLeast('release') ? ['java'] : [];
 /** By default, a message that was on its way during a fault returns after a minute. */
-const proxyOptions = isSearch
-  ? {}
-  : {
-      defaultInvisibleTimeMills: 10_000,
-      renewAheadTimeMillis: 5000,
-      renewSchedulePeriodMillis: 1000,
-    };
+const SHORT_WAITS = [
+  'defaultInvisibleTimeMills=10000',
+  'renewAheadTimeMillis=5000',
+  'renewSchedulePeriodMillis=1000',
+];
+const proxySettings = isSearch ? [] : SHORT_WAITS;
 
-const faults: Readonly<Record<string, (cluster: Cluster) => Promise<void>>> = {
-  'the proxies are killed in turn': (cluster) => cluster.restartProxies('SIGKILL'),
-  'the proxies are rolled': (cluster) => cluster.restartProxies('SIGTERM'),
-  'the master is killed': (cluster) => cluster.killMaster(),
+const faults: Readonly<Record<string, (cluster: ProcessCluster) => Promise<void>>> = {
+  'the proxies are killed in turn': (cluster) => restartProxies(cluster, 'kill'),
+  'the proxies are rolled': (cluster) => restartProxies(cluster, 'stop'),
+  'the master is killed': failOver,
 };
 
 test('nothing is lost and order is kept under faults', { timeout: 900_000 * ROUNDS }, async () => {
   await using open = new AsyncDisposableStack();
-  const folder = open.use(new Scratch()).path;
-  const cluster = open.use(new Cluster(folder, proxyOptions));
-  const drivers = languages.map((language) =>
-    open.use(new Driver(language, cluster.endpoint, folder)),
-  );
-  await cluster.start();
+  const { cluster, startDriver } = await startCluster(open, proxySettings);
+  const drivers = languages.map((language) => startDriver(language));
   for (const [name, strike] of Object.entries(faults)) {
     console.log(name);
-    const ledgers = await Promise.all(
+    const loads = await Promise.all(
       drivers.flatMap((driver) =>
-        TYPES.map(async (type) => open.use(await startLedger(cluster, driver, type))),
+        TYPES.map(async (type) => open.use(await startLoad(cluster, driver, type))),
       ),
     );
-    await Promise.all(ledgers.map((ledger) => ledger.advance()));
+    await Promise.all(loads.map((load) => load.advance()));
     for (let round = 0; round < ROUNDS; round++) {
       await strike(cluster);
-      await Promise.all(ledgers.map((ledger) => ledger.advance()));
+      await Promise.all(loads.map((load) => load.advance()));
     }
-    const results = await Promise.all(ledgers.map((ledger) => ledger.settle()));
+    const results = await Promise.all(loads.map((load) => load.settle()));
     console.table(results);
-    expect.soft(results.filter(({ overtaken }) => overtaken.length > 0)).toEqual([]);
+    expect.soft(results.filter(({ violations }) => violations.length > 0)).toEqual([]);
   }
 });
 
@@ -63,11 +60,9 @@ for (const language of liteLanguages) {
     timeout: 300_000 * ROUNDS,
   }, async () => {
     await using open = new AsyncDisposableStack();
-    const folder = open.use(new Scratch()).path;
-    const cluster = open.use(new Cluster(folder, proxyOptions));
-    const driver = open.use(new Driver(language, cluster.endpoint, folder));
-    await cluster.start();
-    const topic = await Topic.create(driver, await cluster.servers(), { type: 'LITE' });
+    const { cluster, startDriver } = await startCluster(open, proxySettings);
+    const driver = startDriver(language);
+    const topic = await Topic.create(driver, topicServersOf(cluster), { type: 'LITE' });
     await topic.start('producer');
     const sequences = Array.from('abcdefghijklmnopqrstuvwxyz');
     // Both members subscribe to all, so that one could overtake the other.
@@ -75,33 +70,31 @@ for (const language of liteLanguages) {
       await topic.start('lite-push');
       for (const sequence of sequences) await topic.start('subscribe', sequence);
     }
-    const ledger = open.use(new Ledger(topic, 'LITE', { sequences, pauseMs: 10 }));
+    const load = open.use(new Load(topic, 'LITE', { sequences, pauseMs: 10 }));
     for (let round = 0; round < ROUNDS; round++) {
-      await ledger.advance(2000);
-      await cluster.killMaster();
+      await load.advance(2000);
+      await failOver(cluster);
     }
-    await ledger.advance(2000);
-    const result = await ledger.settle();
+    await load.advance(2000);
+    const result = await load.settle();
     console.table([result]);
-    expect(result.overtaken).toEqual([]);
+    expect(result.violations).toEqual([]);
   });
 }
 
 // The libraries for Go, Python and Rust do not send their settings to the new proxy at once.
 test('the simple consumer of every library goes on with a new proxy', async () => {
   await using open = new AsyncDisposableStack();
-  const folder = open.use(new Scratch()).path;
-  const cluster = open.use(new Cluster(folder, {}));
-  await cluster.start();
+  const { cluster, startDriver } = await startCluster(open, []);
   const topics = await Promise.all(
     LANGUAGES.map(async (language) => {
-      const driver = open.use(new Driver(language, cluster.endpoint, folder));
-      const topic = await Topic.create(driver, await cluster.servers(), { type: 'NORMAL' });
+      const driver = startDriver(language);
+      const topic = await Topic.create(driver, topicServersOf(cluster), { type: 'NORMAL' });
       await Promise.all([topic.start('producer'), topic.start('simple', '*')]);
       return topic;
     }),
   );
-  await cluster.restartProxies('SIGKILL');
+  await restartProxies(cluster, 'kill');
   for (const topic of topics) {
     await vi.waitFor(() => topic.send('after'), POLLING);
     await vi.waitFor(() => topic.consume('after'), POLLING);
@@ -109,18 +102,23 @@ test('the simple consumer of every library goes on with a new proxy', async () =
   }
 });
 
-test('the ledger notices a wrong order', () => {
-  expect(findOvertaken(['a0', 'b7', 'a10', 'a2', 'b8', 'a9', 'a11'])).toEqual(['a2', 'a9']);
-});
+async function startCluster(open: AsyncDisposableStack, proxy: Settings) {
+  const cluster = open.use(await ProcessCluster.start({ ...PROXIED_GROUP, settings: { proxy } }));
+  open.defer(() => cluster.requireNoCrash());
+  const { address } = open.use(await startBalancer(cluster));
+  const startDriver = (language: Language) =>
+    open.use(new Driver(language, address, cluster.folder));
+  return { cluster, startDriver };
+}
 
-async function startLedger(
-  cluster: Cluster,
+async function startLoad(
+  cluster: ProcessCluster,
   driver: Driver,
   type: (typeof TYPES)[number],
-): Promise<Ledger> {
-  const topic = await Topic.create(driver, await cluster.servers(), { type });
+): Promise<Load> {
+  const topic = await Topic.create(driver, topicServersOf(cluster), { type });
   await topic.start('producer');
   // Two members, so that one could overtake the other.
   await Promise.all([topic.start('push', '*'), topic.start('push', '*')]);
-  return new Ledger(topic, type, LOW_LOAD);
+  return new Load(topic, type, LOW_LOAD);
 }

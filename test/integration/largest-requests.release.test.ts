@@ -33,7 +33,6 @@ import { ROUTES } from '../processes/dashboard.ts';
 import { type Call, frameOf } from '../processes/wire.ts';
 import { SERVED, type Served } from '../servers/usual-requests.ts';
 
-const NETWORK = '127.0.209';
 const NEW_ENTRIES = byForm({ quick: 40, gate: 40, search: 10_000 });
 /** A read adds no entry, and one of the full tables takes long. */
 const READS = byForm({ quick: 40, gate: 40, search: 200 });
@@ -99,9 +98,8 @@ describe.each(SECURED)('remoting, with users: %s', (isSecured) => {
     '%s',
     { timeout: TEST_MS },
     async (role, { annotate }) => {
-      await using trial = new Trial(NETWORK, role, isSecured);
+      await using trial = await Trial.start(role, isSecured);
       const { cluster } = trial;
-      await cluster.start(role === 'nameserver' ? 'broker' : role);
       await trial.send('any', hugeHeaders(), async (frame) => {
         using wire = await cluster.connect(role);
         await Promise.all([wire.write(frame), wire.closed]);
@@ -117,9 +115,8 @@ describe.each(SECURED)('remoting, with users: %s', (isSecured) => {
 test('registrations that arrive together, and keep their routes', {
   timeout: TEST_MS,
 }, async () => {
-  await using trial = new Trial(NETWORK, 'nameserver');
+  await using trial = await Trial.start('nameserver');
   const { cluster } = trial;
-  await cluster.start('broker');
   const served = SERVED.find(({ name }) => name === 'REGISTER_BROKER') as Served;
   const shapes = [...bodyShapes(served)].filter(([name]) => /many topics|Table: copies/.test(name));
   using connections = new DisposableStack();
@@ -136,8 +133,7 @@ test('registrations that arrive together, and keep their routes', {
 });
 
 test('gRPC of a proxy', { timeout: TEST_MS }, async ({ annotate }) => {
-  await using trial = new Trial(NETWORK, 'proxy');
-  await trial.cluster.start('proxy');
+  await using trial = await Trial.start('proxy');
   const origin = `http://${trial.cluster.hostOf('proxy')}:${OTHER_PORTS.grpc}`;
   for (const name of Object.keys(calls) as CallName[]) {
     await trial.send(name, trial.sample(grpcShapes(name), 3), (bytes) =>
@@ -149,8 +145,7 @@ test('gRPC of a proxy', { timeout: TEST_MS }, async ({ annotate }) => {
 });
 
 test('HTTP of a proxy', { timeout: TEST_MS }, async ({ annotate }) => {
-  await using trial = new Trial(NETWORK, 'proxy');
-  await trial.cluster.start('proxy');
+  await using trial = await Trial.start('proxy');
   const origin = `http://${trial.cluster.hostOf('proxy')}:${OTHER_PORTS.grpc}`;
   for (const name of Object.keys(operations) as OperationName[]) {
     await trial.send(name, trial.sample(httpShapes(name), 3), ({ body, path }) =>
@@ -164,9 +159,8 @@ test('HTTP of a proxy', { timeout: TEST_MS }, async ({ annotate }) => {
 test('the dashboard, and the ports for management and replication', { timeout: TEST_MS }, async ({
   annotate,
 }) => {
-  await using trial = new Trial(NETWORK, 'dashboard');
+  await using trial = await Trial.start('dashboard');
   const { cluster } = trial;
-  await cluster.start('dashboard');
   const origin = `http://${cluster.hostOf('dashboard')}:${OTHER_PORTS.dashboard}/api`;
   for (const { path } of ROUTES.filter(({ method }) => method === 'POST')) {
     const shapes = jsonShapes('{"topic":"T","ids":[]}', { bytesMax: 1024 * 1024 });

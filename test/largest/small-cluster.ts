@@ -2,8 +2,10 @@
 import { writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Command, signed } from '../../protocol/mod.ts';
-import { Capped } from '../processes/capped.ts';
-import { Scratch } from '../processes/scratch.ts';
+import { WITH_USERS } from '../cluster/layout.ts';
+import { ProcessCluster } from '../cluster/process-cluster.ts';
+import { ADMIN, type ClusterSpec, isSecured } from '../cluster/spec.ts';
+import { Capped, type Caps } from '../processes/capped.ts';
 import { type Answer, type Call, Wire } from '../processes/wire.ts';
 import { OWN } from './remoting-shapes.ts';
 
@@ -29,44 +31,62 @@ export const PORTS = {
 };
 export const OTHER_PORTS = { grpc: 8081, dashboard: 8082, management: 5557, replication: 10_912 };
 const BYSTANDER = 'bystander';
-const ADMIN = { accessKey: 'admin', secretKey: 'first-secret' };
 const START_MS = 60_000;
+const MANAGEMENT = `managementPort=${OTHER_PORTS.management}`;
+const OF_BROKERS = ['enablePropertyFilter=true', 'enableLmq=true', 'enableMultiDispatch=true'];
+const GROUP = { name: 'group', settings: OF_BROKERS };
+
+/** What a server needs around it. A dashboard and a container are no part of a `ClusterSpec`. */
+const specs: Readonly<Record<Role, ClusterSpec>> = {
+  nameserver: { groups: [GROUP] },
+  controller: { groups: [], nameServers: 0, controllers: 1 },
+  broker: { groups: [GROUP] },
+  proxy: { groups: [GROUP], proxies: 1 },
+  dashboard: { groups: [GROUP] },
+  dledger: { groups: [{ ...GROUP, replication: 'dledger', brokers: 1 }] },
+  container: { groups: [] },
+};
+
+const HOSTS: Readonly<Record<Role, string>> = {
+  nameserver: 'names0',
+  controller: 'controller0',
+  broker: 'group0',
+  proxy: 'proxy0',
+  dashboard: 'dashboard',
+  dledger: 'group0',
+  container: 'container',
+};
+
+const capsOf = (role: Role): Caps => ({ memoryMiB: MEMORY_MIB[role], openFiles: 4096 });
 
 export class SmallCluster implements AsyncDisposable {
-  readonly #network: string;
-  readonly #isSecured: boolean;
-  readonly #scratch = new Scratch();
-  readonly #servers = new Map<Role, Capped>();
+  readonly #cluster: ProcessCluster;
+  /** The dashboard or the container. */
+  #other: Capped | undefined;
 
-  /** `network` is the first three numbers of the addresses. */
-  constructor(network: string, isSecured: boolean) {
-    this.#network = network;
-    this.#isSecured = isSecured;
+  private constructor(cluster: ProcessCluster) {
+    this.#cluster = cluster;
+  }
+
+  /** Starts a server with those that it needs, and gives it what a bystander asks for. */
+  static async start(role: Role, hasUsers: boolean): Promise<SmallCluster> {
+    const settings = {
+      all: [MANAGEMENT],
+      broker: ['dLegerGroup=group'],
+      proxy: ['httpEnabled=true'],
+    };
+    const spec = { ...specs[role], security: hasUsers ? 'users' : 'none', settings } as const;
+    const cluster = await ProcessCluster.start(spec, { capsOf: (plan) => capsOf(plan.role) });
+    await using failed = new AsyncDisposableStack();
+    const small = failed.use(new SmallCluster(cluster));
+    if (role === 'dashboard' || role === 'container') await small.#startOther(role);
+    if (role !== 'controller') await small.#addTopics(role === 'container' ? role : 'broker');
+    failed.move();
+    return small;
   }
 
   hostOf(role: Role): string {
-    return `${this.#network}.${Object.keys(MEMORY_MIB).indexOf(role) + 1}`;
-  }
-
-  /** Starts a server after those that it needs, and gives it what a bystander asks for. */
-  async start(role: Role): Promise<void> {
-    if (role === 'proxy' || role === 'dashboard') await this.start('broker');
-    if (hasBroker(role)) await this.start('nameserver');
-    const command = [role === 'dledger' ? 'broker' : role, ...linesOf(this.#optionsOf(role))];
-    const server = new Capped(command, { memoryMiB: MEMORY_MIB[role], openFiles: 4096 });
-    this.#servers.set(role, server);
-    await server.process.seen(/"msg":"Ready"/, START_MS);
-    if (!hasBroker(role)) return;
-    using wire = await this.connect(role, PORTS.broker);
-    for (const topic of [BYSTANDER, OWN.topic]) {
-      const queues = { readQueueNums: 1, writeQueueNums: 1, perm: 6, order: 'false' };
-      const fields = { topic, defaultTopic: 'TBW102', topicFilterType: 'SINGLE_TAG', ...queues };
-      // A DLedger group takes changes only after its election.
-      while ((await wire.call(this.sign({ code: 17, fields }))).code !== 0) await sleep(50);
-    }
-    using nameServer = await this.connect('nameserver');
-    const route = this.sign({ code: 105, fields: { topic: OWN.topic } });
-    while ((await nameServer.call(route)).code !== 0) await sleep(50);
+    return this.#cluster.network.host(HOSTS[role]).address;
   }
 
   connect(role: keyof typeof PORTS, port = PORTS[role]): Promise<Wire> {
@@ -74,7 +94,7 @@ export class SmallCluster implements AsyncDisposable {
   }
 
   sign(call: Call): Call {
-    if (!this.#isSecured) return call;
+    if (!isSecured(this.#cluster.spec)) return call;
     const { body = Buffer.alloc(0), fields = {} } = call;
     return { ...call, fields: signed({ body, fields } as Command, ADMIN).fields };
   }
@@ -100,74 +120,51 @@ export class SmallCluster implements AsyncDisposable {
   }
 
   requireRunning(after: string): void {
-    for (const [role, { process }] of this.#servers) {
-      if (process.exit === undefined) continue;
-      const lines = process.tail().replaceAll(/(.{300}).+/g, '$1…');
-      throw new Error(`The ${role} ended with ${process.exit.signal} after ${after}: ${lines}`);
-    }
+    const all = [...this.#cluster.servers, this.#other].map((server) => server?.process);
+    const ended = all.find((process) => process?.exit !== undefined);
+    if (ended === undefined) return;
+    const lines = ended.tail().replaceAll(/(.{300}).+/g, '$1…');
+    throw new Error(`A server ended with ${ended.exit?.signal} after ${after}: ${lines}`);
   }
 
   peakMiBOf(role: Role): number | undefined {
-    return this.#servers.get(role)?.peakMiB;
+    return (this.#other ?? this.#cluster.server(HOSTS[role])).peakMiB;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    for (const server of this.#servers.values()) await server[Symbol.asyncDispose]();
-    this.#scratch[Symbol.dispose]();
+    await this.#other?.[Symbol.asyncDispose]();
+    await this.#cluster[Symbol.asyncDispose]();
   }
 
-  #optionsOf(role: Role): Record<string, string | number | boolean> {
-    const [host, folder] = [this.hostOf(role), `${this.#scratch.path}/${role}`];
-    const namesrvAddr = `${this.hostOf('nameserver')}:${PORTS.nameserver}`;
-    const broker = {
-      namesrvAddr,
-      brokerName: 'group',
-      brokerIP1: host,
-      storePathRootDir: folder,
-      brokerConfigPath: `${folder}/options`,
-      enablePropertyFilter: true,
-      enableLmq: true,
-      enableMultiDispatch: true,
-    };
-    const brokerFile = `${folder}.conf`;
-    if (role === 'container') writeFileSync(brokerFile, linesOf(broker).join('\n'));
+  async #startOther(role: 'dashboard' | 'container'): Promise<void> {
+    const { folder, nameServers, spec } = this.#cluster;
+    const host = this.hostOf(role);
+    const routes = `namesrvAddr=${nameServers}`;
+    const store = [`storePathRootDir=${folder}/store`, `brokerConfigPath=${folder}/options`];
+    const broker = [routes, 'brokerName=group', `brokerIP1=${host}`, ...store, ...OF_BROKERS];
+    writeFileSync(`${folder}/broker.conf`, broker.join('\n'));
     const own = {
-      nameserver: { kvConfigPath: `${folder}/kv.json` },
-      controller: {
-        controllerDLegerPeers: `n0-${host}:${PORTS.controller}`,
-        controllerStorePath: folder,
-        configStorePath: `${folder}/options`,
-      },
-      broker,
-      dledger: {
-        ...broker,
-        enableDLegerCommitLog: true,
-        dLegerGroup: 'group',
-        dLegerPeers: `n0-${host}:${PORTS.dledger}`,
-        dLegerSelfId: 'n0',
-      },
-      container: { namesrvAddr, brokerConfigPaths: brokerFile },
-      proxy: {
-        namesrvAddr,
-        httpEnabled: true,
-        grpcServerPort: OTHER_PORTS.grpc,
-        remotingListenPort: PORTS.proxy,
-      },
-      dashboard: { namesrvAddr, listenPort: OTHER_PORTS.dashboard },
+      dashboard: `listenPort=${OTHER_PORTS.dashboard}`,
+      container: `brokerConfigPaths=${folder}/broker.conf`,
     };
-    const management = { managementAddress: host, managementPort: OTHER_PORTS.management };
-    return { bindAddress: host, ...management, ...own[role], ...(this.#isSecured && SECURED) };
+    const place = [`bindAddress=${host}`, `managementAddress=${host}`, MANAGEMENT, routes];
+    const users = isSecured(spec) ? WITH_USERS : [];
+    this.#other = new Capped([role, ...place, own[role], ...users], capsOf(role));
+    await this.#other.process.seen(/"msg":"Ready"/, START_MS);
+  }
+
+  async #addTopics(role: 'broker' | 'container'): Promise<void> {
+    using wire = await this.connect(role, PORTS.broker);
+    for (const topic of [BYSTANDER, OWN.topic]) {
+      const queues = { readQueueNums: 1, writeQueueNums: 1, perm: 6, order: 'false' };
+      const fields = { topic, defaultTopic: 'TBW102', topicFilterType: 'SINGLE_TAG', ...queues };
+      // A DLedger group takes changes only after its election.
+      while ((await wire.call(this.sign({ code: 17, fields }))).code !== 0) await sleep(50);
+    }
+    using nameServer = await this.connect('nameserver');
+    const route = this.sign({ code: 105, fields: { topic: OWN.topic } });
+    while ((await nameServer.call(route)).code !== 0) await sleep(50);
   }
 }
 
 const hasBroker = (role: Role) => role === 'broker' || role === 'dledger' || role === 'container';
-
-const linesOf = (options: object): string[] =>
-  Object.entries(options).map((pair) => pair.join('='));
-
-const SECURED = {
-  authenticationEnabled: true,
-  authorizationEnabled: true,
-  initAuthenticationUser: JSON.stringify({ username: ADMIN.accessKey, password: ADMIN.secretKey }),
-  innerClientAuthenticationCredentials: '{"accessKey":"servers","secretKey":"servers-secret"}',
-};

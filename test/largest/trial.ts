@@ -15,9 +15,13 @@ export class Trial implements AsyncDisposable {
   readonly #random = new Prng(firstSeed);
   #shapeCount = 0;
 
-  constructor(network: string, role: Role, isSecured = false) {
-    this.cluster = new SmallCluster(network, isSecured);
+  private constructor(cluster: SmallCluster, role: Role) {
+    this.cluster = cluster;
     this.#role = role;
+  }
+
+  static async start(role: Role, isSecured = false): Promise<Trial> {
+    return new Trial(await SmallCluster.start(role, isSecured), role);
   }
 
   /** All shapes in the search, otherwise `count` of them. */

@@ -7,11 +7,16 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test, vi } from 'vitest';
 import { Admin, Producer } from '../../../client/mod.ts';
+import { ProcessCluster } from '../../cluster/process-cluster.ts';
+import { check, describeViolations, findOpenDebts } from '../../history/checker.ts';
+import type { Event, Write } from '../../history/events.ts';
+import { History } from '../../history/history.ts';
+import { Recording } from '../../history/recording.ts';
 import { peer } from '../../processes/java.ts';
 import { Running } from '../../processes/running.ts';
-import { Scratch } from '../../processes/scratch.ts';
-import { Cluster } from '../cluster.ts';
+import { startBalancer } from '../balancer.ts';
 import { CACHE } from '../driver.ts';
+import { failOver, PROXIED_GROUP } from '../proxied-group.ts';
 
 const TOPICS = ['plain', 'ordered'] as const;
 const GROUPS = ['remoting', 'grpc'].flatMap((protocol) =>
@@ -27,8 +32,6 @@ const PATIENCE = { timeout: 180_000, interval: 500 };
 type Version = 'stable' | 'canary';
 
 interface Sent {
-  readonly topic: string;
-  readonly messageGroup: string;
   readonly version: Version;
   readonly atUs: number;
 }
@@ -37,10 +40,9 @@ interface Sent {
 const nowUs = (): number => Number(process.hrtime.bigint() / 1000n);
 
 test('a canary gets only its messages, and none is lost or out of order', async () => {
-  using scratch = new Scratch();
-  await using cluster = new Cluster(scratch.path, {}, '127.0.197');
-  await cluster.start();
-  const { nameServer: nameServers } = await cluster.servers();
+  await using cluster = await ProcessCluster.start(PROXIED_GROUP);
+  using balancer = await startBalancer(cluster);
+  const { nameServers } = cluster;
   await using admin = Admin.start({ nameServers });
   const setGroups = (attributes: Record<string, string | undefined>) =>
     Promise.all(
@@ -52,16 +54,16 @@ test('a canary gets only its messages, and none is lost or out of order', async 
     await admin.putTopic({ topic, readQueues: QUEUES, writeQueues: QUEUES });
   }
   await setGroups({});
-  await using release = new Release(scratch.path, nameServers, cluster.endpoint);
+  await using release = new Release(cluster.folder, nameServers, balancer.address);
   const stable = await release.start('stable');
-  await using load = new Load(nameServers, release.sent);
+  await using load = new Load(nameServers, release.sent, release.recording.write);
   await release.untilAllGet('stable', 'stable');
 
   await setGroups(RULE);
   const first = { fromUs: nowUs(), untilUs: 0 };
   const canary = await release.start('canary');
   await release.untilAllGet('canary', 'canary');
-  await cluster.killMaster();
+  await failOver(cluster);
   await release.untilAllGet('canary', 'canary');
   first.untilUs = nowUs();
   await Promise.all(canary.map((process) => process.stop('SIGKILL')));
@@ -76,7 +78,8 @@ test('a canary gets only its messages, and none is lost or out of order', async 
   await Promise.all(stable.map((process) => process.stop('SIGTERM')));
   await release.untilAllGet('canary', 'stable');
   await load[Symbol.asyncDispose]();
-  await expect.poll(() => release.countLost(), PATIENCE).toBe(0);
+  await expect.poll(() => findOpenDebts(release.history).length, PATIENCE).toBe(0);
+  cluster.requireNoCrash();
 
   const all = release.deliveries();
   const atWrongVersion = all.filter(({ atUs, consumer, sent }) => {
@@ -84,10 +87,8 @@ test('a canary gets only its messages, and none is lost or out of order', async 
     if (consumer === 'canary') return atUs < second.untilUs;
     return [first, second].some(({ fromUs, untilUs }) => sent.atUs > fromUs && atUs < untilUs);
   });
-  expect({ atWrongVersion, outOfOrder: findOutOfOrder(all) }).toEqual({
-    atWrongVersion: [],
-    outOfOrder: [],
-  });
+  expect(atWrongVersion).toEqual([]);
+  expect(describeViolations(check(release.history))).toEqual([]);
   const repeats = all.length - new Set(all.map(({ body, group }) => `${group} ${body}`)).size;
   const toCanary = all.filter(
     ({ atUs, consumer }) => consumer === 'canary' && atUs < second.untilUs,
@@ -97,12 +98,11 @@ test('a canary gets only its messages, and none is lost or out of order', async 
   );
 }, 900_000);
 
-type Delivery = ReturnType<Release['deliveries']>[number];
-
 /** The consumers of both versions, and what they have got. */
 class Release implements AsyncDisposable {
   /** The acknowledged messages, by their bodies. */
   readonly sent = new Map<string, Sent>();
+  readonly recording = new Recording(() => nowUs() / 1000);
   readonly #processes: { readonly version: Version; readonly process: Running }[] = [];
   readonly #folder: string;
   readonly #nameServer: string;
@@ -112,6 +112,24 @@ class Release implements AsyncDisposable {
     this.#folder = folder;
     this.#nameServer = nameServer;
     this.#endpoint = endpoint;
+    for (const { group, topic } of GROUPS) {
+      const isOrdered = topic === 'ordered';
+      this.recording.write({
+        type: 'subscribed',
+        group,
+        member: group,
+        topic,
+        from: 'first',
+        isOrdered,
+      });
+    }
+  }
+
+  get history(): History {
+    const deliveries = this.deliveries().map(({ body: id, group, atUs }): Event => {
+      return { type: 'delivered', id, group, atMs: atUs / 1000 };
+    });
+    return new History([...this.recording.events, ...deliveries]);
   }
 
   /** Like a pod, the gRPC client gets its own host name, with which its id begins. */
@@ -175,13 +193,6 @@ class Release implements AsyncDisposable {
     await vi.waitFor(() => assert.deepEqual(waiting(), []), PATIENCE);
   }
 
-  countLost(): number {
-    const got = new Set(this.deliveries().map(({ body, group }) => `${group} ${body}`));
-    return GROUPS.flatMap(({ group, topic }) =>
-      [...this.sent].filter(([body, sent]) => sent.topic === topic && !got.has(`${group} ${body}`)),
-    ).length;
-  }
-
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(this.#processes.map(({ process }) => process.stop('SIGKILL')));
   }
@@ -190,10 +201,12 @@ class Release implements AsyncDisposable {
 /** About 150 messages a second; a tenth is for the canary. Each message group has one sender. */
 class Load implements AsyncDisposable {
   readonly #producer: Producer;
+  readonly #write: Write;
   readonly #senders: Promise<void>[];
   #isStopped = false;
 
-  constructor(nameServers: string, sent: Map<string, Sent>) {
+  constructor(nameServers: string, sent: Map<string, Sent>, write: Write) {
+    this.#write = write;
     this.#producer = Producer.start({ nameServers, sendTimeoutMs: 30_000 });
     this.#senders = TOPICS.flatMap((topic) =>
       Array.from({ length: MESSAGE_GROUPS }, (_, index) => this.#send(topic, index, sent)),
@@ -218,22 +231,12 @@ class Load implements AsyncDisposable {
         properties: { version },
         ...(topic === 'ordered' && { messageGroup }),
       };
-      const result = await this.#producer.send(message, { queue }).catch(() => undefined);
-      if (result !== undefined) sent.set(body, { topic, messageGroup, version, atUs });
+      this.#write({ type: 'send', id: body, client: messageGroup, topic, key: messageGroup });
+      if (await this.#producer.send(message, { queue }).catch(() => undefined)) {
+        sent.set(body, { version, atUs });
+        this.#write({ type: 'acknowledged', id: body });
+      }
       await sleep(100);
     }
   }
-}
-
-/** First deliveries in an ordered group that came after a later message of their message group. */
-function findOutOfOrder(deliveries: readonly Delivery[]): Delivery[] {
-  const [seen, latestUs] = [new Set<string>(), new Map<string, number>()];
-  return deliveries.filter(({ body, group, sent }) => {
-    if (sent.topic !== 'ordered' || seen.has(`${group} ${body}`)) return false;
-    seen.add(`${group} ${body}`);
-    const key = `${group} ${sent.messageGroup}`;
-    const isLate = sent.atUs < (latestUs.get(key) ?? 0);
-    if (!isLate) latestUs.set(key, sent.atUs);
-    return isLate;
-  });
 }

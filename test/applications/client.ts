@@ -1,4 +1,5 @@
 /** What an application needs of a client library. Each kind of client is one row of `clients.ts`. */
+import type { ClientOptions } from '../../client/mod.ts';
 import type { Credentials } from '../../protocol/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import type { Acknowledged, Place } from '../history/events.ts';
@@ -10,6 +11,8 @@ export interface Access {
   /** `host:port`, for gRPC and HTTP. */
   readonly proxies?: readonly string[];
   readonly credentials?: Credentials | undefined;
+  /** For our Node client, instead of its defaults. */
+  readonly nodeOptions?: Partial<ClientOptions>;
 }
 
 export interface Outgoing {

@@ -88,8 +88,8 @@ export function startPopConsumer(
   return PopConsumer.start(access.runtime, options);
 }
 
-function optionsOf({ nameServers, credentials }: Access) {
-  return { nameServers, ...(credentials && { credentials }) };
+function optionsOf({ nameServers, credentials, nodeOptions }: Access) {
+  return { nameServers, ...(credentials && { credentials }), ...nodeOptions };
 }
 
 function consumerOptionsOf(access: Access, membership: Membership, handle: Handler) {
@@ -101,7 +101,8 @@ function consumerOptionsOf(access: Access, membership: Membership, handle: Handl
     ordered: membership.isOrdered ?? false,
     async onMessage(message: ReceivedMessage): Promise<void> {
       const { brokerName: brokerGroup, queueId, queueOffset: offset, reconsumeTimes } = message;
-      const place = reconsumeTimes === 0 ? { brokerGroup, queueId, offset } : undefined;
+      const storedMs = message.storeTimestamp;
+      const place = reconsumeTimes === 0 ? { brokerGroup, queueId, offset, storedMs } : undefined;
       if (!(await handle(message.body.toString(), place))) throw new Error('The handler fails');
     },
   };

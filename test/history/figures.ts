@@ -12,6 +12,12 @@ export interface Figures {
   readonly longestDeliveryMs: number;
 }
 
+export interface GroupFigures {
+  readonly acknowledged: number;
+  /** Between two of its acknowledgements, or after its last one. */
+  readonly longestPauseMs: number;
+}
+
 export function figuresOf(history: History): Figures {
   const messages = [...history.messages.values()];
   const done = history.all('delivered').filter(({ hasFailed }) => !hasFailed);
@@ -25,6 +31,16 @@ export function figuresOf(history: History): Figures {
     ),
     longestDeliveryMs: longest(history.debts.map((it) => (it.delivery?.atMs ?? 0) - it.dueMs)),
   };
+}
+
+/** By the broker groups that have acknowledged messages. The clients have sent until `endMs`. */
+export function groupFiguresOf(history: History, endMs: number): Record<string, GroupFigures> {
+  const groups = Map.groupBy(history.all('acknowledged'), ({ place }) => place?.brokerGroup ?? '');
+  const figures = Array.from(groups, ([name, all]) => {
+    const pauseMs = longestPauseMs([...all, { atMs: endMs }]);
+    return [name, { acknowledged: all.length, longestPauseMs: pauseMs }] as const;
+  });
+  return Object.fromEntries(figures);
 }
 
 /** The longest time between two of the events that overlaps with the given time. */

@@ -8,8 +8,11 @@ import type { Event, EventOf } from './events.ts';
 import { History } from './history.ts';
 import { HistoryFile } from './history-file.ts';
 
-/** `default` has the client's default settings. `prompt` asks for a new route every second. */
-export type JavaProducer = 'default' | 'prompt';
+/**
+ * `default` has the client's default settings. `prompt` asks for a new route every second. `patient`
+ * repeats a send for half a minute.
+ */
+export type JavaProducer = 'default' | 'prompt' | 'patient';
 
 export interface JavaOptions {
   readonly nameServers: string;

@@ -36,6 +36,17 @@ export interface ObjectMeta {
   readonly deletionGracePeriodSeconds?: number;
 }
 
+/** Whether one condition of its status has all the wanted fields. */
+export function hasCondition(
+  { status }: KubeObject,
+  wanted: Readonly<Record<string, unknown>>,
+): boolean {
+  const conditions: Record<string, unknown>[] = status?.conditions ?? [];
+  return conditions.some((one) =>
+    Object.entries(wanted).every(([name, value]) => one[name] === value),
+  );
+}
+
 export class KubeApiError extends Error {
   readonly status: number;
   readonly reason: string;

@@ -54,3 +54,17 @@ export function clusterManifest(options: ClusterOptions = {}): string {
     },
   });
 }
+
+/** An object of the cluster `it`. Metadata and spec are in YAML's flow style. */
+export function entityManifest(
+  kind: 'Topic' | 'ConsumerGroup',
+  metadata: string,
+  spec = '',
+): string {
+  return `
+apiVersion: gantrymq.io/v1alpha1
+kind: ${kind}
+metadata: { namespace: default, ${metadata} }
+spec: { clusterRef: { name: it, namespace: default }, ${spec} }
+`;
+}

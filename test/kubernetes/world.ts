@@ -5,15 +5,16 @@
  */
 import type { GroupStatus } from '../../manifest/mod.ts';
 import { gantry } from '../processes/gantry.ts';
+import { Running } from '../processes/running.ts';
 import { Scratch } from '../processes/scratch.ts';
 import type { ApiServer } from './api-server.ts';
 import { FaultProxy } from './fault-proxy.ts';
-import type { KubeApi, KubeObject } from './kube-api.ts';
+import { hasCondition, type KubeApi, type KubeObject } from './kube-api.ts';
 import { resolvePods, resolving } from './kubelet/pod-names.ts';
-import { Ledger, type LedgerOptions } from './ledger.ts';
 import { OperatorProcess } from './operator-process.ts';
 import { PlayedNode } from './played-node.ts';
 import { borrowApiServer } from './shared-api-server.ts';
+import { Traffic, type TrafficPlan } from './traffic.ts';
 import { until } from './until.ts';
 
 /** When the machine stalls, an operator with a lease loses it and then ends. */
@@ -48,6 +49,7 @@ export type Plural = keyof typeof paths;
 interface Condition {
   readonly type: string;
   readonly status: string;
+  readonly reason: string;
   readonly message: string;
   readonly observedGeneration?: number;
 }
@@ -107,6 +109,13 @@ export class World implements AsyncDisposable {
     return this.server.api;
   }
 
+  /** The first one. It knows the addresses and processes of the pods on all nodes. */
+  get node(): PlayedNode {
+    const [node] = this.nodes;
+    if (node === undefined) throw new Error('Pods have addresses where there are nodes');
+    return node;
+  }
+
   get operator(): OperatorProcess {
     if (this.#operator === undefined) throw new Error('The test starts the operator itself');
     return this.#operator;
@@ -131,26 +140,34 @@ export class World implements AsyncDisposable {
     return this.api.patch(`${paths[plural]}/namespaces/${namespace}/${plural}/${name}`, patch);
   }
 
-  /** Resolves when the object has the condition for its newest generation. */
-  async awaitCondition(
+  /** Resolves when `isSo` is true for the object, and its status is about its newest generation. */
+  async awaitObject(
+    plural: Plural,
+    name: string,
+    isSo: (object: KubeObject) => boolean | Promise<boolean>,
+    { namespace = 'default', what = String(isSo) } = {},
+  ): Promise<void> {
+    let last: KubeObject | undefined;
+    await until(
+      async () => {
+        last = await this.find(plural, name, namespace);
+        if (last === undefined) return false;
+        return (
+          last['status']?.observedGeneration === last.metadata.generation && (await isSo(last))
+        );
+      },
+      () => `${plural} ${name} is not ${what}: ${show(last)}`,
+    );
+  }
+
+  awaitCondition(
     plural: Plural,
     name: string,
     condition: Readonly<Record<string, unknown>>,
     namespace = 'default',
   ): Promise<void> {
-    const wanted = Object.entries(condition);
-    let last: KubeObject | undefined;
-    await until(
-      async () => {
-        last = await this.find(plural, name, namespace);
-        const { observedGeneration, conditions = [] } = last?.['status'] ?? {};
-        if (observedGeneration !== last?.metadata.generation) return false;
-        return (conditions as Record<string, unknown>[]).some((one) =>
-          wanted.every(([key, value]) => one[key] === value),
-        );
-      },
-      () => `${plural} ${name} is not ${JSON.stringify(condition)}: ${show(last)}`,
-    );
+    const isSo = (object: KubeObject): boolean => hasCondition(object, condition);
+    return this.awaitObject(plural, name, isSo, { namespace, what: JSON.stringify(condition) });
   }
 
   awaitReady(plural: Plural, name: string, namespace = 'default'): Promise<void> {
@@ -195,11 +212,25 @@ export class World implements AsyncDisposable {
     );
   }
 
+  /** Makes the operator check an object now, not only after five minutes. */
+  requestReconcile(plural: Plural, name: string): Promise<KubeObject> {
+    return this.patch(plural, name, { metadata: { annotations: { look: String(Date.now()) } } });
+  }
+
+  /** By the names of the pods. */
+  async podUids(): Promise<ReadonlyMap<string, string>> {
+    const pods = await this.list('pods');
+    return new Map(pods.map(({ metadata: { name, uid } }) => [name, uid]));
+  }
+
   /** `host:port` of a name server's pod. */
   nameServer(cluster: string, namespace = 'default'): string {
-    const [node] = this.nodes;
-    if (node === undefined) throw new Error('Pods have addresses where there are nodes');
-    return `${node.address(`${cluster}-nameserver-0`, namespace)}:9876`;
+    return `${this.node.address(`${cluster}-nameserver-0`, namespace)}:9876`;
+  }
+
+  /** `host:port` of the broker in a pod. */
+  broker(pod: string): string {
+    return `${this.node.address(pod)}:10911`;
   }
 
   /** Returns the output of a `gantry` command that can resolve the names of pods. */
@@ -208,8 +239,11 @@ export class World implements AsyncDisposable {
     return await process.done();
   }
 
-  ledger(options: Omit<LedgerOptions, 'folder'>): Promise<Ledger> {
-    return Ledger.start({ ...options, folder: this.scratch.path });
+  /** Clients of a topic of the cluster `it`. */
+  traffic(topic: string, plan: Partial<TrafficPlan> = {}): Promise<Traffic> {
+    const env = resolving(this.server.name);
+    const whole = { nameServers: this.nameServer('it'), topic, ...plan };
+    return Traffic.start(whole, (command) => new Running(command, { env }));
   }
 
   /** Like `mutationsIn`, but without events, whose counts are written up to a minute later. */

@@ -46,6 +46,11 @@ public final class HistoryClient {
   /** RocketMQ's broker rounds the time of a timed message down by up to this much. */
   private static final int TIMER_PRECISION_MS = 1000;
 
+  private static final int PATIENT_TIMEOUT_MS = 30_000, PATIENT_RETRIES = 15;
+
+  /** If threads share a connection that closes, the client may not notice that a request is lost. */
+  private static final int PATIENT_TRY_MS = 8_000;
+
   private static final Map<String, String> options = new HashMap<>();
   private static final CountDownLatch firstAcknowledgement = new CountDownLatch(1);
   private static OutputStream history;
@@ -81,6 +86,12 @@ public final class HistoryClient {
     // Otherwise all producers share one client and its settings.
     producer.setInstanceName(name + ProcessHandle.current().pid());
     configure(producer, name.equals("prompt") ? 1000 : numberOf("producerRouteMs"));
+    if (name.equals("patient")) {
+      producer.setSendMsgTimeout(PATIENT_TIMEOUT_MS);
+      producer.setSendMsgMaxTimeoutPerRequest(PATIENT_TRY_MS);
+      producer.setRetryTimesWhenSendFailed(PATIENT_RETRIES);
+      producer.setRetryAnotherBrokerWhenNotStoreOK(true);
+    }
     producer.start();
     return producer;
   }

@@ -56,22 +56,20 @@ test.each(sample(commands, SAMPLE))(
   'kubectl %s',
   async (command) => {
     const before = await warnings();
-    await using ledger = await world.ledger({
-      nameServers: world.nameServer('it'),
-      topic: 'ledger',
-    });
+    await using traffic = await world.traffic('ledger');
     const fromMs = Date.now();
     await world.server.kubectl(command.split(' '));
     await converged({ world, namespace: 'default' });
     const seconds = Math.round((Date.now() - fromMs) / 1000);
-    const { acknowledged, lost, refused, longestPauseMs, longestDeliveryMs } = await ledger.close();
+    const { acknowledged, violations, refused, longestPauseMs, longestDeliveryMs } =
+      await traffic.finish();
     const told = [...(await warnings())]
       .filter((line) => !before.has(line))
       .map((line) => line.split(' ')[1]);
     console.log(
-      `| ${command} | ${seconds} s | ${acknowledged} acknowledged, ${lost.length} lost, ${refused} refused, longest pause ${longestPauseMs} ms, of the consumer ${longestDeliveryMs} ms | ${[...new Set(told)].join(', ')} |`,
+      `| ${command} | ${seconds} s | ${acknowledged} acknowledged, ${violations.length} violations, ${refused} refused, longest pause ${longestPauseMs} ms, of the consumer ${longestDeliveryMs} ms | ${[...new Set(told)].join(', ')} |`,
     );
-    expect(lost).toEqual([]);
+    expect(violations).toEqual([]);
     expect(acknowledged).toBeGreaterThan(100);
   },
   ROW_MS,
@@ -80,16 +78,13 @@ test.each(sample(commands, SAMPLE))(
 test(
   'the only broker set is deleted: its last group stays, and the cluster says why',
   async () => {
-    await using ledger = await world.ledger({
-      nameServers: world.nameServer('it'),
-      topic: 'ledger',
-    });
+    await using traffic = await world.traffic('ledger');
     await world.server.kubectl(['delete', 'brokerset', 'it-broker', '--wait=false']);
     const condition = { type: 'NeedsAction', status: 'True' };
     await world.awaitCondition('rocketmqclusters', 'it', condition);
     const { status } = await world.require('rocketmqclusters', 'it');
     expect(JSON.stringify(status)).toContain('stays: no other group of the cluster takes messages');
-    expect(await ledger.close()).toMatchObject({ lost: [], refused: 0 });
+    expect(await traffic.finish()).toMatchObject({ violations: [], refused: 0 });
   },
   ROW_MS,
 );

@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ownVersion } from '../../../command/mod.ts';
 import { brokerRequests } from '../../../protocol/mod.ts';
+import { KubernetesCluster } from '../../cluster/kubernetes-cluster.ts';
 import type { KubeObject } from '../kube-api.ts';
 import { drop, startOperatorWithDrops } from '../operator-network.ts';
 import type { OperatorProcess } from '../operator-process.ts';
@@ -13,16 +14,10 @@ import { until } from '../until.ts';
 import { type Plural, World } from '../world.ts';
 import { History, revisionOf } from './history.ts';
 import { sample } from './length.ts';
-import {
-  BROKERS,
-  HEAD,
-  SERVERS,
-  SET,
-  startGroup,
-  startLedger,
-  untilWhole,
-} from './served-group.ts';
 
+const SET = 'it-main';
+const BROKERS = ['it-main-0-0', 'it-main-0-1', 'it-main-0-2'];
+const SERVERS = ['it-nameserver-0', 'it-controller-0'];
 const NEW = ownVersion();
 const OLD = `${NEW}-rc.1`;
 const PODS = [...SERVERS, ...BROKERS];
@@ -41,12 +36,21 @@ const OWNERS: readonly Target[] = [
 ];
 
 let world: World;
+let cluster: KubernetesCluster;
 let operator: OperatorProcess;
 
 beforeAll(async () => {
   world = await World.start({ operator: false });
   operator = await startOperatorWithDrops(world, { upgradePause: 0 });
-  await startGroup(world, { version: OLD });
+  cluster = await KubernetesCluster.start(
+    world,
+    { groups: [{ name: 'main', replication: 'controllers' }] },
+    {
+      cluster: { version: OLD },
+      brokerSet: { update: { settle: '2s', handover: { timeout: '15s' } } },
+    },
+  );
+  await cluster.admin((admin) => admin.putTopic({ topic: 'orders', cluster: 'it' }));
 });
 
 afterAll(async () => {
@@ -72,8 +76,12 @@ async function statusText(): Promise<string> {
 
 /** A cluster that has the new version and never gets ready. No upgrade may begin beside it. */
 async function startNeighbour(): Promise<void> {
-  const spec = { auth: { enabled: false }, image: 'absent:1', brokerSets: [{ name: 'main' }] };
-  await world.server.apply(JSON.stringify({ ...HEAD, metadata: { name: 'other' }, spec }));
+  await world.server.apply(`
+apiVersion: gantrymq.io/v1alpha1
+kind: RocketMQCluster
+metadata: { name: other }
+spec: { auth: { enabled: false }, image: 'absent:1', brokerSets: [{ name: main }] }
+`);
   await until(
     async () => (await world.require('rocketmqclusters', 'other'))['status']?.version === NEW,
     () => 'The other cluster has no version',
@@ -136,7 +144,7 @@ test.each(sample(cases, 2))(
   async ({ what, run }) => {
     // The same process would merge the events with those of the last case, and write them late.
     await operator.restart();
-    await using ledger = await startLedger(world);
+    await using traffic = await world.traffic('orders', { senders: 1, pauseMs: 100 });
     using history = await History.start(world.api);
     await world.patch(...CLUSTER, { spec: { version: null } });
     await until(
@@ -153,10 +161,12 @@ test.each(sample(cases, 2))(
     await world.patch(...CLUSTER, { spec: { version: OLD } });
     await untilPodsHave(OLD, PODS.length);
     await world.server.kubectl(['delete', 'rmq', 'other']);
-    await untilWhole(world);
-    const { acknowledged, lost } = await ledger.close();
-    console.log(`${what}: ${stateCount} states, ${acknowledged} messages, ${lost.length} lost`);
-    expect(lost).toEqual([]);
+    await cluster.heal();
+    const { acknowledged, violations } = await traffic.finish();
+    console.log(
+      `${what}: ${stateCount} states, ${acknowledged} messages, ${violations.length} violations`,
+    );
+    expect(violations).toEqual([]);
   },
   TIMEOUT_MS,
 );

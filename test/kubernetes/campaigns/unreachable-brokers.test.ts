@@ -5,6 +5,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { KubernetesCluster } from '../../cluster/kubernetes-cluster.ts';
 import { firstSeed, isSearch } from '../../form.ts';
 import type { KubeObject } from '../kube-api.ts';
 import { drop, startOperatorWithDrops } from '../operator-network.ts';
@@ -13,7 +14,6 @@ import { until } from '../until.ts';
 import { World } from '../world.ts';
 import { History } from './history.ts';
 import { sample } from './length.ts';
-import { BROKERS, SERVERS, SET, startGroup, startLedger, untilWhole } from './served-group.ts';
 
 interface Stated {
   readonly type: string;
@@ -21,6 +21,9 @@ interface Stated {
   readonly message: string;
 }
 
+const SET = 'it-main';
+const BROKERS = ['it-main-0-0', 'it-main-0-1', 'it-main-0-2'];
+const SERVERS = ['it-nameserver-0', 'it-controller-0'];
 /** The conditions that are true of a whole group, and may therefore never be False. */
 const GOOD = ['Ready', 'ReplicationHealthy', 'VolumesReady'];
 /** The conditions that may never be True. */
@@ -34,12 +37,16 @@ const generated = await fc.sample(fc.array(pods, { minLength: 2, maxLength: 3 })
 });
 
 let world: World;
+let cluster: KubernetesCluster;
 let operator: OperatorProcess;
 
 beforeAll(async () => {
   world = await World.start({ operator: false });
   operator = await startOperatorWithDrops(world);
-  await startGroup(world);
+  cluster = await KubernetesCluster.start(world, {
+    groups: [{ name: 'main', replication: 'controllers' }],
+  });
+  await cluster.admin((admin) => admin.putTopic({ topic: 'orders', cluster: 'it' }));
 });
 
 afterAll(async () => {
@@ -49,7 +56,7 @@ afterAll(async () => {
 
 /** Drops the packets to `silent` until the status shows it, and then for `durationMs` more. */
 async function silence(silent: readonly string[], durationMs: number): Promise<void> {
-  drop(world, { hosts: silent.map((pod) => world.nodes[0]?.address(pod) ?? '') });
+  drop(world, { hosts: silent.map((pod) => world.node.address(pod)) });
   const unknown = async (): Promise<string> => {
     const [{ members }] = (await world.require('brokersets', SET))['status'].groupStatus;
     const all = members as { pod: string; role: string }[];
@@ -92,18 +99,18 @@ test.each(cases.map((one) => ({ ...one, shown: one.steps.join(', then ') })))(
     // The same process would merge the events with those of the last case, and write them late.
     await operator.restart();
     const before = await identities();
-    await using ledger = await startLedger(world);
+    await using traffic = await world.traffic('orders', { senders: 1, pauseMs: 100 });
     using history = await History.start(world.api);
     for (const silent of steps) await silence(silent, durationMs);
     await silence([], 0);
-    await untilWhole(world);
+    await cluster.heal();
     const states = [...history.of('brokersets', SET), ...history.of('rocketmqclusters', 'it')];
     const events = history.of('events', 'it').map((event) => String(event['message']));
-    const { acknowledged, lost } = await ledger.close();
+    const { acknowledged, violations } = await traffic.finish();
     console.log(`${JSON.stringify(steps)}: ${states.length} states, ${acknowledged} messages`);
     expect([...new Set(states.flatMap(untruthsOf))]).toEqual([]);
     expect(events.filter((message) => VERDICT.test(message))).toEqual([]);
     expect(await identities()).toEqual(before);
-    expect(lost).toEqual([]);
+    expect(violations).toEqual([]);
   },
 );

@@ -9,11 +9,11 @@ import { Admin, Consumer, Producer } from '../../../client/mod.ts';
 import { nodeRuntime } from '../../../runtime/node/mod.ts';
 import { Running } from '../../processes/running.ts';
 import type { KubeObject } from '../kube-api.ts';
+import { hasCondition } from '../kube-api.ts';
 import { copyVolume, snapshotOf } from '../kubelet/provisioner.ts';
 import { stepsOf } from '../manual.ts';
 import { until } from '../until.ts';
 import { World } from '../world.ts';
-import { hasCondition } from './broker-set-world.ts';
 
 const SNAPSHOTS = '/apis/snapshot.storage.k8s.io/v1/namespaces/default/volumesnapshots';
 /** As far as the manual uses it. */

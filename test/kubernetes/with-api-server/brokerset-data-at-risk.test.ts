@@ -3,74 +3,76 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Consumer, Producer } from '../../../client/mod.ts';
 import { nodeRuntime } from '../../../runtime/node/mod.ts';
+import { KubernetesCluster } from '../../cluster/kubernetes-cluster.ts';
 import { Running } from '../../processes/running.ts';
 import { SmallDisk } from '../../processes/small-disk.ts';
 import { stepsOf } from '../manual.ts';
-import { BrokerSetWorld } from './broker-set-world.ts';
+import { World } from '../world.ts';
 
 const CLAIM = 'data-it-0-0';
 const POD = 'it-0-0';
 
-let it: BrokerSetWorld;
+const SPEC = { groups: [{ name: 'it-0' }] };
+
+let world: World;
+let cluster: KubernetesCluster;
 
 beforeAll(async () => {
-  it = await BrokerSetWorld.start({ groups: 1 });
+  world = await World.start();
+  cluster = await KubernetesCluster.start(world, SPEC, { isOfComponents: true });
 });
 
-afterAll(async () => {
-  await it[Symbol.asyncDispose]();
-});
+afterAll(() => world[Symbol.asyncDispose]());
+
+const patch = (spec: object) => world.patch('brokersets', 'it', { spec });
+const condition = (wanted: Record<string, string>) =>
+  world.awaitCondition('brokersets', 'it', wanted);
 
 const clients = (group: string) => {
-  return { nameServers: it.nameServers, host: '127.0.0.1', group };
+  return { nameServers: cluster.nameServers, host: '127.0.0.1', group };
 };
 
 async function send(topic: string): Promise<void> {
-  await it.admin((admin) => admin.putTopic({ topic, cluster: 'it' }));
+  await cluster.admin((admin) => admin.putTopic({ topic, cluster: 'it' }));
   await using producer = Producer.start(nodeRuntime(), clients('senders'));
   await producer.send({ topic, body: 'a message' });
 }
 
-async function messageOf(type: string): Promise<string | undefined> {
-  const { status } = await it.world.require('brokersets', 'it');
-  const { conditions = [] } = status as { conditions?: { type: string; message: string }[] };
-  return conditions.find((condition) => condition.type === type)?.message;
-}
+const messageOf = async (type: string): Promise<string | undefined> =>
+  (await world.conditionOf('brokersets', 'it', type))?.message;
 
 const claimUid = async (): Promise<string> =>
-  (await it.world.require('persistentvolumeclaims', CLAIM)).metadata.uid;
+  (await world.require('persistentvolumeclaims', CLAIM)).metadata.uid;
 
 test('a pod stays while its claim is being deleted, and the status says how to save the data', async () => {
   await send('orders');
-  await it.until(
-    ({ status }) => JSON.stringify(status).includes('"volumes"'),
-    'the volume is not known',
+  await world.awaitObject('brokersets', 'it', ({ status }) =>
+    JSON.stringify(status).includes('"volumes"'),
   );
-  const pods = await it.pods();
-  await it.world.server.kubectl(['delete', 'pvc', CLAIM, '--wait=false']);
-  await it.condition({ type: 'VolumesReady', reason: 'BeingDeleted' });
+  const pods = await world.podUids();
+  await world.server.kubectl(['delete', 'pvc', CLAIM, '--wait=false']);
+  await condition({ type: 'VolumesReady', reason: 'BeingDeleted' });
   expect(await messageOf('VolumesReady')).toContain('has the reclaim policy Retain');
   // People sort events by this time. It is in whole seconds, so the order itself is not known.
   const ofSet = ['get', 'events', '--field-selector=involvedObject.kind=BrokerSet'];
   const events = [...ofSet, '-o', 'custom-columns=:.reason,:.lastTimestamp'];
   await expect
-    .poll(() => it.world.server.kubectl(events), { timeout: 20_000, interval: 500 })
+    .poll(() => world.server.kubectl(events), { timeout: 20_000, interval: 500 })
     .toMatch(/VolumeBeingDeleted +\d{4}-/);
-  await it.patch({ config: { defaultTopicQueueNums: '6' } });
-  await it.until(
-    ({ status }) => status?.['gates']?.includes('VolumeKept'),
-    'nothing holds the pod',
+  await patch({ config: { defaultTopicQueueNums: '6' } });
+  await world.awaitObject('brokersets', 'it', ({ status }) =>
+    status?.['gates']?.includes('VolumeKept'),
   );
-  expect((await it.pods()).get(POD)).toBe(pods.get(POD));
+  expect((await world.podUids()).get(POD)).toBe(pods.get(POD));
 });
 
 test('the data of a deleted claim is saved as the manual says', async () => {
   const steps = stepsOf('kubernetes-troubles', 'A claim was deleted');
   const script = steps.replaceAll('orders-main', 'it');
-  const env = { KUBECONFIG: it.world.server.kubeconfig };
-  const cwd = it.world.scratch.path;
+  const env = { KUBECONFIG: world.server.kubeconfig };
+  const cwd = world.scratch.path;
   await new Running(['sh', '-ec', script], { cwd, env }).done();
-  await it.ready();
+  await cluster.heal();
   expect(await messageOf('VolumesReady')).toBe('all claims are bound and large enough');
   const bodies: string[] = [];
   await using _consumer = await Consumer.start(nodeRuntime(), {
@@ -84,35 +86,35 @@ test('the data of a deleted claim is saved as the manual says', async () => {
 
 test('a group that began with an empty volume says so until a person has seen it', async () => {
   const before = await claimUid();
-  await it.world.server.kubectl(['delete', 'pvc', CLAIM, '--wait=false']);
-  await it.world.server.kubectl(['delete', 'pod', POD]);
-  await it.condition({ type: 'VolumesReady', reason: 'Emptied' });
+  await world.server.kubectl(['delete', 'pvc', CLAIM, '--wait=false']);
+  await world.server.kubectl(['delete', 'pod', POD]);
+  await condition({ type: 'VolumesReady', reason: 'Emptied' });
   const uid = await claimUid();
   expect(uid).not.toBe(before);
   const [advice] =
     /gantrymq\.io\/loss-seen=\S+/.exec((await messageOf('VolumesReady')) ?? '') ?? [];
   expect(advice).toBe(`gantrymq.io/loss-seen=${uid}`);
-  await it.world.server.kubectl(['annotate', 'brokerset', 'it', advice ?? '']);
-  await it.condition({ type: 'VolumesReady', status: 'True' });
-  await it.ready();
+  await world.server.kubectl(['annotate', 'brokerset', 'it', advice ?? '']);
+  await condition({ type: 'VolumesReady', status: 'True' });
+  await cluster.heal();
 });
 
 test('a full disk is in the status, and so is its end', async () => {
   await using disk = await SmallDisk.make(256 * 1024 * 1024);
   if (!disk.mounted) throw new Error('This test has to mount a disk');
-  await it.world.server.apply(volumeFor('data-it-1-0', disk.path));
-  await it.patch({ groups: 2 });
-  await it.ready();
+  await world.server.apply(volumeFor('data-it-1-0', disk.path));
+  await patch({ groups: 2 });
+  await cluster.heal();
   const ballast = `${disk.path}/ballast`;
   writeFileSync(ballast, Buffer.alloc(250 * 1024 * 1024));
-  await it.condition({ type: 'Ready', status: 'False' });
+  await condition({ type: 'Ready', status: 'False' });
   expect(await messageOf('Ready')).toMatch(
     /^it-1 refuses messages: the disk of claim data-it-1-0 is 9\d % full\. Raise storage\.size/,
   );
   rmSync(ballast);
-  await it.ready();
-  await it.patch({ groups: 1 });
-  await it.until(({ status }) => status?.['groups'] === 1, 'the group stays');
+  await cluster.heal();
+  await patch({ groups: 1 });
+  await world.awaitObject('brokersets', 'it', ({ status }) => status?.['groups'] === 1);
 });
 
 const volumeFor = (claim: string, path: string): string => `

@@ -1,43 +1,41 @@
 /** Groups come and go while their cluster is in use, and the operator is killed in between. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { BrokerSetWorld } from './broker-set-world.ts';
+import { KubernetesCluster } from '../../cluster/kubernetes-cluster.ts';
+import { World } from '../world.ts';
 
-let it: BrokerSetWorld;
+const SPEC = { groups: [{ name: 'it-0' }] };
+
+let world: World;
+let cluster: KubernetesCluster;
 
 beforeAll(async () => {
-  it = await BrokerSetWorld.start({ groups: 1 });
-  await it.admin((admin) => admin.putTopic({ topic: 'orders', cluster: 'it' }));
+  world = await World.start();
+  cluster = await KubernetesCluster.start(world, SPEC, { isOfComponents: true });
+  await cluster.admin((admin) => admin.putTopic({ topic: 'orders', cluster: 'it' }));
 });
 
-afterAll(async () => {
-  await it[Symbol.asyncDispose]();
-});
+afterAll(() => world[Symbol.asyncDispose]());
 
 /** Returns how long it took, in seconds. */
 async function scaleTo(groups: number): Promise<number> {
   const fromMs = performance.now();
-  await it.patch({ groups });
+  await world.patch('brokersets', 'it', { spec: { groups } });
   await sleep(1500);
-  await it.world.operator.kill();
-  await it.world.operator.restart();
-  await it.until(({ status }) => status?.['groups'] === groups, `there are not ${groups} groups`);
-  await it.ready();
+  await world.operator.kill();
+  await world.operator.restart();
+  await world.awaitObject('brokersets', 'it', ({ status }) => status?.['groups'] === groups);
+  await cluster.heal();
   return Math.round((performance.now() - fromMs) / 1000);
 }
 
 test('one group becomes three and one again: nothing is lost or refused', async () => {
-  await using ledger = await it.world.ledger({
-    nameServers: it.nameServers,
-    topic: 'orders',
-    senders: 16,
-    periodMs: 8,
-  });
+  await using traffic = await world.traffic('orders', { senders: 16, pauseMs: 8 });
   const took = [await scaleTo(3)];
-  await ledger.untilGroupsAcknowledge(3);
+  await traffic.untilGroupsAcknowledge(3);
   took.push(await scaleTo(1));
-  const { acknowledged, lost, refused, groups } = await ledger.close();
+  const { acknowledged, violations, refused, groups } = await traffic.finish();
   console.log(`out ${took[0]} s, in ${took[1]} s, ${acknowledged} messages`);
-  expect({ lost, refused }).toEqual({ lost: [], refused: 0 });
+  expect({ violations, refused }).toEqual({ violations: [], refused: 0 });
   expect(Object.keys(groups).toSorted()).toEqual(['it-0', 'it-1', 'it-2']);
 });

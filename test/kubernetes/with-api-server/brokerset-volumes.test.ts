@@ -1,62 +1,68 @@
 /** Claims grow, are kept, and are never used by another cluster. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { KubernetesCluster } from '../../cluster/kubernetes-cluster.ts';
 import { until } from '../until.ts';
-import { BrokerSetWorld } from './broker-set-world.ts';
+import { World } from '../world.ts';
 
-let it: BrokerSetWorld;
+const SPEC = { groups: [{ name: 'it-0' }, { name: 'it-1' }] };
+
+let world: World;
+let cluster: KubernetesCluster;
 
 beforeAll(async () => {
-  it = await BrokerSetWorld.start();
+  world = await World.start();
+  cluster = await KubernetesCluster.start(world, SPEC, { isOfComponents: true });
 });
 
-afterAll(async () => {
-  await it[Symbol.asyncDispose]();
-});
+afterAll(() => world[Symbol.asyncDispose]());
+
+const patch = (spec: object) => world.patch('brokersets', 'it', { spec });
 
 test('claims grow and sets are made anew around their pods, which do not notice', async () => {
-  const before = await it.pods();
-  const set = await it.world.require('statefulsets', 'it-1');
-  await it.patch({ storage: { size: '2Gi' } });
-  await it.until(({ status }) => status?.['volumeFloor'] === '2Gi', 'claims did not grow');
+  const before = await world.podUids();
+  const set = await world.require('statefulsets', 'it-1');
+  await patch({ storage: { size: '2Gi' } });
+  await world.awaitObject('brokersets', 'it', ({ status }) => status?.['volumeFloor'] === '2Gi');
   await until(
     async () => {
-      const now = await it.world.find('statefulsets', 'it-1');
+      const now = await world.find('statefulsets', 'it-1');
       return now !== undefined && now.metadata.uid !== set.metadata.uid;
     },
     () => 'the set was not made anew',
   );
-  await it.ready();
-  expect(await it.pods()).toEqual(before);
-  const sets = await it.world.list('statefulsets');
+  await cluster.heal();
+  expect(await world.podUids()).toEqual(before);
+  const sets = await world.list('statefulsets');
   const sizes = sets
     .filter(({ metadata }) => metadata.name !== 'it-nameserver')
     .map(({ spec }) => spec.volumeClaimTemplates[0].spec.resources.requests.storage as string);
   expect(sizes).toEqual(['2Gi', '2Gi']);
-  const [group] = ((await it.world.require('brokersets', 'it'))['status']?.['groupStatus'] ??
+  const [group] = ((await world.require('brokersets', 'it'))['status']?.['groupStatus'] ??
     []) as object[];
   expect(group).not.toHaveProperty('pendingRecreate');
 });
 
 test('a deleted set leaves its claims, and a new one of its name finds them again', async () => {
-  const before = await it.world.require('persistentvolumeclaims', 'data-it-0-0');
-  await it.world.server.kubectl(['delete', 'brokerset', 'it']);
+  const before = await world.require('persistentvolumeclaims', 'data-it-0-0');
+  await world.server.kubectl(['delete', 'brokerset', 'it']);
   await until(
     async () =>
-      (await it.world.list('pods')).every(({ metadata }) => metadata.name.includes('nameserver')),
+      (await world.list('pods')).every(({ metadata }) => metadata.name.includes('nameserver')),
     () => 'pods are still there',
   );
-  expect((await it.world.require('persistentvolumeclaims', 'data-it-0-0')).metadata.uid).toBe(
+  expect((await world.require('persistentvolumeclaims', 'data-it-0-0')).metadata.uid).toBe(
     before.metadata.uid,
   );
-  await it.apply({ size: '2Gi' });
-  await it.ready();
-  expect((await it.world.require('persistentvolumeclaims', 'data-it-0-0')).metadata.uid).toBe(
+  const brokerSet = { storage: { size: '2Gi' } };
+  cluster = await KubernetesCluster.start(world, SPEC, { isOfComponents: true, brokerSet });
+  await cluster.heal();
+  expect((await world.require('persistentvolumeclaims', 'data-it-0-0')).metadata.uid).toBe(
     before.metadata.uid,
   );
 });
 
 test('a claim that holds the data of another cluster is left alone, and the other groups serve', async () => {
-  await it.world.server.apply(`
+  await world.server.apply(`
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -67,19 +73,19 @@ spec:
   accessModes: [ReadWriteOnce]
   resources: { requests: { storage: 1Gi } }
 `);
-  await it.patch({ groups: 3 });
-  await it.condition({ type: 'Stalled', reason: 'IdentityMismatch' });
-  expect(await it.world.find('statefulsets', 'it-2')).toBeUndefined();
-  await it.until(({ status }) => status?.['readyGroups'] === 2, 'the other groups do not serve');
-  await it.world.server.kubectl(['delete', 'pvc', 'data-it-2-0']);
-  await it.world.patch('brokersets', 'it', { metadata: { annotations: { look: '1' } } });
-  await it.ready();
-  await it.until(({ status }) => status?.['readyGroups'] === 3, 'the new group does not serve');
+  await patch({ groups: 3 });
+  await world.awaitCondition('brokersets', 'it', { type: 'Stalled', reason: 'IdentityMismatch' });
+  expect(await world.find('statefulsets', 'it-2')).toBeUndefined();
+  await world.awaitObject('brokersets', 'it', ({ status }) => status?.['readyGroups'] === 2);
+  await world.server.kubectl(['delete', 'pvc', 'data-it-2-0']);
+  await world.requestReconcile('brokersets', 'it');
+  await cluster.heal();
+  await world.awaitObject('brokersets', 'it', ({ status }) => status?.['readyGroups'] === 3);
 });
 
 test('a set of the same name in another namespace is another cluster', async () => {
-  await it.world.server.kubectl(['create', 'namespace', 'elsewhere']);
-  await it.world.server.apply(`
+  await world.server.kubectl(['create', 'namespace', 'elsewhere']);
+  await world.server.apply(`
 apiVersion: gantrymq.io/v1alpha1
 kind: NameServer
 metadata: { name: it, namespace: elsewhere }
@@ -90,9 +96,9 @@ kind: BrokerSet
 metadata: { name: it, namespace: elsewhere }
 spec: { nameServers: { ref: { name: it } }, replicas: 1, storage: { ephemeral: {} } }
 `);
-  await it.world.awaitReady('brokersets', 'it', 'elsewhere');
-  const status = (await it.world.require('brokersets', 'it', 'elsewhere'))['status'];
+  await world.awaitReady('brokersets', 'it', 'elsewhere');
+  const status = (await world.require('brokersets', 'it', 'elsewhere'))['status'];
   expect(status).toMatchObject({ readyGroups: 1, replicas: 1 });
-  await it.world.server.kubectl(['delete', 'namespace', 'elsewhere', '--timeout=60s']);
-  await it.ready();
+  await world.server.kubectl(['delete', 'namespace', 'elsewhere', '--timeout=60s']);
+  await cluster.heal();
 });

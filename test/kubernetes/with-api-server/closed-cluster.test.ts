@@ -160,12 +160,7 @@ test('the authority and all passwords are replaced under load: no pod restarts, 
     tls: { verifiesServer: false },
     credentials: { accessKey: 'admin', secretKey: password },
   };
-  await using ledger = await world.ledger({
-    nameServers: world.nameServer('it'),
-    topic: 'orders',
-    security,
-    senders: 1,
-  });
+  await using traffic = await world.traffic('orders', { security, senders: 1 });
   const annotations = { 'gantrymq.io/replace-authority': '1', 'gantrymq.io/replace-password': '1' };
   await world.patch('rocketmqclusters', 'it', { metadata: { annotations } });
   await world.patch('users', 'shop', { metadata: { annotations } });
@@ -185,7 +180,7 @@ test('the authority and all passwords are replaced under load: no pod restarts, 
   );
   expect(await send(await ofShop())).toBe('it-main-0');
   expect((await secret('it-server-user'))['password']).not.toBe(servers['password']);
-  expect(await ledger.close()).toMatchObject({ refused: 0, lost: [] });
+  expect(await traffic.finish()).toMatchObject({ refused: 0, violations: [] });
   await dashboardWorks();
   expect(await podUids()).toEqual(pods);
   expect(world.operator.output).not.toMatch(

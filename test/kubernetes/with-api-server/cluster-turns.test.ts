@@ -2,9 +2,9 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { isSearch } from '../../form.ts';
 import { fewestReady } from '../fewest-ready.ts';
+import { hasCondition } from '../kube-api.ts';
 import { until } from '../until.ts';
 import { World } from '../world.ts';
-import { hasCondition } from './broker-set-world.ts';
 
 /** In alphabetical order, in which clusters take turns. */
 const NAMES = Array.from({ length: isSearch ? 20 : 3 }, (_, index) => `c${10 + index}`);

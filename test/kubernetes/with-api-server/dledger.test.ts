@@ -78,7 +78,7 @@ test('the cluster has no controllers, and its brokers cannot become more or get 
 
 test('no message is lost when all pods are replaced, and then the volume of the master', async () => {
   const nameServers = world.nameServer(CLUSTER);
-  await using ledger = await world.ledger({ nameServers, topic: TOPIC, periodMs: 20 });
+  await using traffic = await world.traffic(TOPIC, { nameServers, pauseMs: 20 });
   const before = await group();
   await change({ pod: { annotations: { new: 'yes' } } });
   await expect.poll(events, { timeout: 90_000, interval: 1000 }).toContain('RollFinished');
@@ -93,7 +93,7 @@ test('no message is lost when all pods are replaced, and then the volume of the 
   await world.server.kubectl(['delete', 'pvc', `data-${lost[0]?.pod}`, '--wait=false']);
   await world.server.kubectl(['delete', 'pod', `${lost[0]?.pod}`, '--grace-period=0', '--force']);
   await replaced(lost);
-  const report = await ledger.close();
-  expect(report.lost).toEqual([]);
-  expect(report.acknowledged).toBeGreaterThan(20);
+  const outcome = await traffic.finish();
+  expect(outcome.violations).toEqual([]);
+  expect(outcome.acknowledged).toBeGreaterThan(20);
 });

@@ -1,20 +1,32 @@
 /** Consumer groups as objects, with real brokers. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { World } from '../world.ts';
-import { EntityCluster } from './entity-cluster.ts';
+import { liveAccess } from '../../../operator/admin/mod.ts';
+import { nodeRuntime } from '../../../runtime/node/mod.ts';
+import { KubernetesCluster } from '../../cluster/kubernetes-cluster.ts';
+import { addressesOf } from '../../cluster/running-cluster.ts';
+import { entityManifest } from '../manifests.ts';
+import { World } from '../world.ts';
 
-let cluster: EntityCluster;
+const SPEC = { groups: [{ name: 'main-0' }, { name: 'main-1' }] };
+const access = liveAccess(nodeRuntime());
+
 let world: World;
+let brokers: string[];
 
 beforeAll(async () => {
-  cluster = await EntityCluster.start();
-  ({ world } = cluster);
+  world = await World.start();
+  brokers = addressesOf(await KubernetesCluster.start(world, SPEC), 'broker');
 });
 
-afterAll(() => cluster[Symbol.asyncDispose]());
+afterAll(async () => {
+  await access[Symbol.asyncDispose]();
+  await world[Symbol.asyncDispose]();
+});
 
-const onBrokers = (group: string) =>
-  cluster.each((broker) => cluster.access.findGroup(broker, group));
+const apply = (metadata: string, spec?: string) =>
+  world.server.apply(entityManifest('ConsumerGroup', metadata, spec));
+const each = <T>(ask: (broker: string) => Promise<T>) => Promise.all(brokers.map(ask));
+const onBrokers = (group: string) => each((broker) => access.findGroup(broker, group));
 const ready = (name: string) => world.awaitReady('consumergroups', name);
 const eventually = <T>(read: () => T) => expect.poll(read, { timeout: 30_000, interval: 100 });
 
@@ -29,13 +41,13 @@ const usual = {
 
 test('a group is made on every broker group, and kept as its spec says', async () => {
   const spec = 'groupName: GID_billing, retry: { maxTimes: 3 }';
-  await cluster.apply('ConsumerGroup', 'name: billing', spec);
+  await apply('name: billing', spec);
   await ready('billing');
   expect(await onBrokers('GID_billing')).toEqual([usual, usual]);
-  const [one = '', other = ''] = cluster.brokers;
-  await cluster.access.putGroup(one, { ...usual, consumeEnabled: false });
-  await cluster.access.removeGroup(other, 'GID_billing');
-  await cluster.requestReconcile('consumergroups', 'billing');
+  const [one = '', other = ''] = brokers;
+  await access.putGroup(one, { ...usual, consumeEnabled: false });
+  await access.removeGroup(other, 'GID_billing');
+  await world.requestReconcile('consumergroups', 'billing');
   await eventually(() => onBrokers('GID_billing')).toEqual([usual, usual]);
   await world.patch('consumergroups', 'billing', { spec: { consume: { orderly: true } } });
   const orderly = { ...usual, consumeOrderly: true };
@@ -43,14 +55,14 @@ test('a group is made on every broker group, and kept as its spec says', async (
 });
 
 test('the attributes of a lite group are kept as its spec says', async () => {
-  await cluster.apply('ConsumerGroup', 'name: gateways', 'lite: { topic: chats }');
+  await apply('name: gateways', 'lite: { topic: chats }');
   await ready('gateways');
   const bound = await onBrokers('gateways');
   expect(bound).toMatchObject(Array(2).fill({ attributes: { 'lite.bind.topic': 'chats' } }));
   const attributes = { 'lite.bind.topic': 'other', 'lite.sub.wildcard': 'true' };
   const drifted = { ...usual, group: 'gateways', retryTimesMax: 16, attributes };
-  await cluster.each((broker) => cluster.access.putGroup(broker, drifted));
-  await cluster.requestReconcile('consumergroups', 'gateways');
+  await each((broker) => access.putGroup(broker, drifted));
+  await world.requestReconcile('consumergroups', 'gateways');
   await eventually(() => onBrokers('gateways')).toEqual(bound);
 });
 
@@ -58,10 +70,10 @@ const adopted = { ...usual, group: 'strange', retryTimesMax: 16 };
 
 test('one that exists otherwise is a conflict until it may be adopted', async () => {
   const strange = { ...usual, group: 'strange', retryTimesMax: 99 };
-  await cluster.each((broker) => cluster.access.putGroup(broker, strange));
-  await cluster.apply('ConsumerGroup', 'name: strange');
+  await each((broker) => access.putGroup(broker, strange));
+  await apply('name: strange');
   await world.awaitCondition('consumergroups', 'strange', { type: 'Stalled', reason: 'Conflict' });
-  const said = await cluster.condition('consumergroups', 'strange', 'Stalled');
+  const said = await world.conditionOf('consumergroups', 'strange', 'Stalled');
   expect(said?.message).toContain('retry.maxTimes is 99, wanted 16');
   expect(await onBrokers('strange')).toEqual([strange, strange]);
   await world.patch('consumergroups', 'strange', {
@@ -99,7 +111,7 @@ test('a deleted one is removed from the brokers only with deletionPolicy Delete'
 });
 
 test('the settings for gRPC consumers reach all brokers', async () => {
-  await cluster.apply('ConsumerGroup', 'name: patient', 'retry: { delays: [1s, 1m] }');
+  await apply('name: patient', 'retry: { delays: [1s, 1m] }');
   await ready('patient');
   const patient = { retryPauses: { next: [1000, 60_000] } };
   expect(await onBrokers('patient')).toMatchObject([patient, patient]);

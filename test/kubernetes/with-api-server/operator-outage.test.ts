@@ -51,7 +51,7 @@ test('a server that is slow, refuses, loses answers and cuts watches is borne', 
   const before = uids(await brokers());
   const sets = uids(await world.list('statefulsets'));
   const calls = world.proxy.mutations.length;
-  const ledger = await world.ledger({ nameServers: world.nameServer('it'), topic: 'ledger' });
+  await using traffic = await world.traffic('ledger');
   const fewest = await fewestReady(world.api, '-broker-');
   const heal = [
     world.proxy.inject({ effect: { kind: 'latency', delayMs: 200 } }),
@@ -79,9 +79,9 @@ test('a server that is slow, refuses, loses answers and cuts watches is borne', 
   expect(Object.keys(after).toSorted()).toEqual(['it-broker-0-0', 'it-broker-1-0']);
   expect(Object.values(before).filter((uid) => Object.values(after).includes(uid))).toEqual([]);
   expect(uids(await world.list('statefulsets'))).toEqual(sets);
-  const report = await ledger.close();
-  expect(report).toMatchObject({ lost: [], refused: 0 });
-  expect(Object.keys(report.groups).toSorted()).toEqual(['it-broker-0', 'it-broker-1']);
+  const outcome = await traffic.finish();
+  expect(outcome).toMatchObject({ violations: [], refused: 0 });
+  expect(Object.keys(outcome.groups).toSorted()).toEqual(['it-broker-0', 'it-broker-1']);
   expect(world.operator.isRunning).toBe(true);
   expect(world.operator.pid).toBe(pid);
   await isQuiet();

@@ -1,7 +1,7 @@
 /** What a producer sees while the cluster's pods are replaced. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { converged } from '../campaigns/operations.ts';
-import { clusterManifest } from '../manifests.ts';
+import { clusterManifest, entityManifest } from '../manifests.ts';
 import { World } from '../world.ts';
 
 let world: World;
@@ -9,12 +9,7 @@ let world: World;
 beforeAll(async () => {
   world = await World.start();
   await world.server.apply(clusterManifest({ groups: 2 }));
-  await world.server.apply(`
-apiVersion: gantrymq.io/v1alpha1
-kind: Topic
-metadata: { name: ledger, namespace: default }
-spec: { clusterRef: { name: it } }
-`);
+  await world.server.apply(entityManifest('Topic', 'name: ledger'));
   await world.awaitReady('rocketmqclusters', 'it');
   await world.awaitReady('topics', 'ledger');
 });
@@ -28,17 +23,16 @@ const brokerPods = async (): Promise<string[]> =>
 
 test('another image replaces every broker and loses no message', async () => {
   const before = await brokerPods();
-  const nameServers = world.nameServer('it');
-  const ledger = await world.ledger({ nameServers, topic: 'ledger' });
+  await using traffic = await world.traffic('ledger');
   await world.server.apply(clusterManifest({ groups: 2, image: 'gantry:other' }));
   await converged({ world, namespace: 'default' });
-  const report = await ledger.close();
-  expect(report).toMatchObject({ lost: [], refused: 0 });
-  expect(report.acknowledged).toBeGreaterThan(100);
+  const outcome = await traffic.finish();
+  expect(outcome).toMatchObject({ violations: [], refused: 0 });
+  expect(outcome.acknowledged).toBeGreaterThan(100);
   const after = await brokerPods();
   expect(after).toHaveLength(2);
   expect(before.filter((uid) => after.includes(uid))).toEqual([]);
-  console.log(JSON.stringify(report));
+  console.log(JSON.stringify(outcome));
 });
 
 test('a pod that does not come back pauses the roll, and the old spec goes on', async () => {

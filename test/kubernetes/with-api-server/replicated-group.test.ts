@@ -5,14 +5,11 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { Admin } from '../../../client/mod.ts';
 import { POD_NAME_LABEL } from '../../../manifest/mod.ts';
-import { nodeRuntime } from '../../../runtime/node/mod.ts';
-import type { KubeObject } from '../kube-api.ts';
-import type { LedgerReport } from '../ledger.ts';
+import { KubernetesCluster } from '../../cluster/kubernetes-cluster.ts';
+import type { Outcome } from '../traffic.ts';
 import { until } from '../until.ts';
 import { World } from '../world.ts';
-import { hasCondition } from './broker-set-world.ts';
 
 const SPEC = {
   name: 'main',
@@ -22,60 +19,25 @@ const SPEC = {
   storage: { size: '1Gi' },
   update: { settle: '1s', progressDeadline: '30s' },
 };
-const CLUSTER = `
-apiVersion: gantrymq.io/v1alpha1
-kind: RocketMQCluster
-metadata: { name: it, namespace: default }
-spec:
-  auth: { enabled: false }
-  nameServer: { replicas: 1 }
-  brokerSets: [${JSON.stringify(SPEC)}]
-`;
 const SET = 'it-main';
 const TOPIC = 'orders';
 
 let world: World;
+let cluster: KubernetesCluster;
 
 beforeAll(async () => {
   world = await World.start();
-  await world.server.apply(CLUSTER);
-  await settled();
-  await using admin = Admin.start(nodeRuntime(), {
-    nameServers: world.nameServer('it'),
-    host: '127.0.0.1',
-  });
-  await admin.putTopic({ topic: TOPIC, cluster: 'it' });
+  cluster = await KubernetesCluster.start(
+    world,
+    { groups: [{ name: 'main' }] },
+    { brokerSet: SPEC },
+  );
+  await cluster.admin((admin) => admin.putTopic({ topic: TOPIC, cluster: 'it' }));
 });
 
 afterAll(async () => {
   await world[Symbol.asyncDispose]();
 });
-
-/** Resolves when all brokers are in sync and no work is under way, for the newest spec. */
-async function settled(): Promise<void> {
-  let last: unknown;
-  await until(
-    async () => {
-      const cluster = await world.require('rocketmqclusters', 'it');
-      const set = await world.find('brokersets', SET);
-      last = set?.['status'];
-      return (
-        isSettled(cluster) &&
-        set !== undefined &&
-        isSettled(set) &&
-        hasCondition(set, { type: 'ReplicationHealthy', status: 'True' })
-      );
-    },
-    () => JSON.stringify(last, undefined, 1),
-  );
-}
-
-function isSettled(object: KubeObject): boolean {
-  const { observedGeneration } = (object['status'] ?? {}) as { observedGeneration?: number };
-  const isReady = hasCondition(object, { type: 'Ready', status: 'True' });
-  const isCurrent = observedGeneration === object.metadata.generation;
-  return isCurrent && isReady && !hasCondition(object, { type: 'Reconciling' });
-}
 
 interface Group {
   readonly master: { readonly pod: string };
@@ -107,18 +69,14 @@ async function killOperator(): Promise<void> {
 }
 
 /** Sends and consumes while `change` is made and until everything has settled. */
-async function during(change: () => Promise<unknown>): Promise<LedgerReport> {
-  await using ledger = await world.ledger({
-    nameServers: world.nameServer('it'),
-    topic: TOPIC,
-    periodMs: 20,
-  });
+async function during(change: () => Promise<unknown>): Promise<Outcome> {
+  await using traffic = await world.traffic(TOPIC, { pauseMs: 20 });
   await Promise.all([change(), killOperator()]);
-  await settled();
-  const report = await ledger.close();
-  expect(report.lost).toEqual([]);
-  expect(report.acknowledged).toBeGreaterThan(100);
-  return report;
+  await cluster.heal();
+  const outcome = await traffic.finish();
+  expect(outcome.violations).toEqual([]);
+  expect(outcome.acknowledged).toBeGreaterThan(100);
+  return outcome;
 }
 
 const patch = (spec: object): Promise<unknown> =>
@@ -170,7 +128,7 @@ test('a Service that leads to the master alone leads to all brokers during a pau
   await leadsTo(before.master.pod);
   await patch({});
   await leadsTo(undefined);
-  await settled();
+  await cluster.heal();
   expect((await group()).members.map(({ uid }) => uid)).toEqual(
     before.members.map(({ uid }) => uid),
   );
@@ -178,17 +136,17 @@ test('a Service that leads to the master alone leads to all brokers during a pau
 
 test('pods are replaced one after another, and the master hands over before', async () => {
   const before = await group();
-  const report = await during(() => patch({ config: { defaultTopicQueueNums: '6' } }));
+  const outcome = await during(() => patch({ config: { defaultTopicQueueNums: '6' } }));
   const after = await group();
   const uids = new Set(before.members.map(({ uid }) => uid));
   expect(after.members.filter(({ uid }) => uids.has(uid))).toEqual([]);
   expect(after.members.map(({ brokerId }) => brokerId)).toEqual(
     before.members.map(({ brokerId }) => brokerId),
   );
-  expect(report.longestPauseMs).toBeLessThan(5000);
-  console.log(`rolling update: a delivery took up to ${report.longestDeliveryMs} ms`);
+  expect(outcome.longestPauseMs).toBeLessThan(5000);
+  console.log(`rolling update: a delivery took up to ${outcome.longestDeliveryMs} ms`);
   // `broker/failover/rolling-update.gate.test.ts` has the exact limits.
-  expect(report.longestDeliveryMs).toBeLessThan(5000);
+  expect(outcome.longestDeliveryMs).toBeLessThan(5000);
 });
 
 test('brokers join and leave', async () => {

@@ -1,22 +1,34 @@
 /** Topics as objects, with real brokers. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Consumer, Producer } from '../../../client/mod.ts';
+import { liveAccess } from '../../../operator/admin/mod.ts';
 import { nodeRuntime } from '../../../runtime/node/mod.ts';
-import type { World } from '../world.ts';
-import { EntityCluster } from './entity-cluster.ts';
+import { KubernetesCluster } from '../../cluster/kubernetes-cluster.ts';
+import { manifestOf } from '../../cluster/kubernetes-manifest.ts';
+import { addressesOf } from '../../cluster/running-cluster.ts';
+import { entityManifest } from '../manifests.ts';
+import { World } from '../world.ts';
 
-let cluster: EntityCluster;
+const SPEC = { groups: [{ name: 'main-0' }, { name: 'main-1' }] };
+const access = liveAccess(nodeRuntime());
+
 let world: World;
+let brokers: string[];
 
 beforeAll(async () => {
-  cluster = await EntityCluster.start();
-  ({ world } = cluster);
+  world = await World.start();
+  brokers = addressesOf(await KubernetesCluster.start(world, SPEC), 'broker');
 });
 
-afterAll(() => cluster[Symbol.asyncDispose]());
+afterAll(async () => {
+  await access[Symbol.asyncDispose]();
+  await world[Symbol.asyncDispose]();
+});
 
-const onBrokers = (topic: string) =>
-  cluster.each((broker) => cluster.access.findTopic(broker, topic));
+const apply = (metadata: string, spec?: string) =>
+  world.server.apply(entityManifest('Topic', metadata, spec));
+const each = <T>(ask: (broker: string) => Promise<T>) => Promise.all(brokers.map(ask));
+const onBrokers = (topic: string) => each((broker) => access.findTopic(broker, topic));
 const ready = (name: string, namespace?: string) => world.awaitReady('topics', name, namespace);
 const stalled = (name: string, reason: string, namespace?: string) =>
   world.awaitCondition('topics', name, { type: 'Stalled', status: 'True', reason }, namespace);
@@ -32,18 +44,14 @@ const settings = (topic: string, queues: number) => ({
 });
 
 test('a topic is made on every broker group, as its spec says', async () => {
-  await cluster.apply(
-    'Topic',
-    'name: first',
-    'topicName: First_Topic, queues: { read: 4, write: 3 }',
-  );
+  await apply('name: first', 'topicName: First_Topic, queues: { read: 4, write: 3 }');
   await ready('first');
   const made = { topic: 'First_Topic', readQueues: 4, writeQueues: 3, perm: 6, order: false };
   expect(await onBrokers('First_Topic')).toMatchObject([made, made]);
   expect((await world.require('topics', 'first'))['status']).toMatchObject({
     topicName: 'First_Topic',
     brokers: 2,
-    brokerStatus: [{ name: 'orders-main-0', readQueues: 4, writeQueues: 3 }, {}],
+    brokerStatus: [{ name: 'it-main-0', readQueues: 4, writeQueues: 3 }, {}],
   });
 });
 
@@ -52,10 +60,10 @@ test('it follows its spec; what somebody else changes or removes on a broker is 
   await ready('first');
   const changed = { perm: 4, writeQueues: 4 };
   expect(await onBrokers('First_Topic')).toMatchObject([changed, changed]);
-  const [one = '', other = ''] = cluster.brokers;
-  await cluster.access.putTopic(one, settings('First_Topic', 2));
-  await cluster.access.removeTopic(other, 'First_Topic');
-  await cluster.requestReconcile('topics', 'first');
+  const [one = '', other = ''] = brokers;
+  await access.putTopic(one, settings('First_Topic', 2));
+  await access.removeTopic(other, 'First_Topic');
+  await world.requestReconcile('topics', 'first');
   await eventually(() => onBrokers('First_Topic')).toMatchObject([changed, changed]);
   await eventually(() => world.server.kubectl(['get', 'events'])).toContain('DriftRepaired');
 });
@@ -64,18 +72,18 @@ test('one that is as it should be is not written to', async () => {
   await ready('first');
   // The status may still be written after the repair above.
   await eventually(() => world.changesIn(2000)).toEqual([]);
-  await cluster.requestReconcile('topics', 'first');
+  await world.requestReconcile('topics', 'first');
   expect(await world.changesIn(2000)).toEqual([]);
 });
 
 test('one that exists is adopted when it is the same, else only when somebody says so', async () => {
-  await cluster.each((broker) => cluster.access.putTopic(broker, settings('same', 8)));
-  await cluster.apply('Topic', 'name: same');
+  await each((broker) => access.putTopic(broker, settings('same', 8)));
+  await apply('name: same');
   await ready('same');
-  await cluster.each((broker) => cluster.access.putTopic(broker, settings('other', 3)));
-  await cluster.apply('Topic', 'name: other');
+  await each((broker) => access.putTopic(broker, settings('other', 3)));
+  await apply('name: other');
   await stalled('other', 'Conflict');
-  const conflict = await cluster.condition('topics', 'other', 'Stalled');
+  const conflict = await world.conditionOf('topics', 'other', 'Stalled');
   expect(conflict?.message).toContain('read queues is 3, wanted 8');
   expect(await onBrokers('other')).toMatchObject([{ readQueues: 3 }, { readQueues: 3 }]);
   await world.patch('topics', 'other', {
@@ -85,9 +93,9 @@ test('one that exists is adopted when it is the same, else only when somebody sa
 });
 
 test('of two objects that name one topic the older decides, the other when it is gone', async () => {
-  await cluster.apply('Topic', 'name: z-older', 'topicName: double, queues: { read: 2, write: 2 }');
+  await apply('name: z-older', 'topicName: double, queues: { read: 2, write: 2 }');
   await ready('z-older');
-  await cluster.apply('Topic', 'name: a-younger', 'topicName: double');
+  await apply('name: a-younger', 'topicName: double');
   await stalled('a-younger', 'Duplicate');
   expect(await onBrokers('double')).toMatchObject([{ readQueues: 2 }, { readQueues: 2 }]);
   await world.server.kubectl(['delete', 'topic', 'z-older']);
@@ -100,21 +108,21 @@ test('one that is not managed is left as it is', async () => {
     metadata: { annotations: { 'gantrymq.io/managed': 'false' } },
   });
   await world.awaitCondition('topics', 'same', { type: 'Ready', reason: 'Unmanaged' });
-  await cluster.each((broker) => cluster.access.putTopic(broker, settings('same', 5)));
-  await cluster.requestReconcile('topics', 'same');
+  await each((broker) => access.putTopic(broker, settings('same', 5)));
+  await world.requestReconcile('topics', 'same');
   expect(await world.changesIn(1500)).toEqual([]);
   expect(await onBrokers('same')).toMatchObject([{ readQueues: 5 }, { readQueues: 5 }]);
 });
 
 test('the message type reaches all brokers', async () => {
-  await cluster.apply('Topic', 'name: delayed', 'messageType: Delay');
+  await apply('name: delayed', 'messageType: Delay');
   await ready('delayed');
   const typed = { attributes: { 'message.type': 'DELAY' } };
   expect(await onBrokers('delayed')).toMatchObject([typed, typed]);
 });
 
 test('a compacted topic reaches all brokers, and stays compacted', async () => {
-  await cluster.apply('Topic', 'name: prices', 'messageType: Priority, compacted: true');
+  await apply('name: prices', 'messageType: Priority, compacted: true');
   await ready('prices');
   const typed = { attributes: { 'message.type': 'PRIORITY', 'cleanup.policy': 'COMPACTION' } };
   expect(await onBrokers('prices')).toMatchObject([typed, typed]);
@@ -124,89 +132,80 @@ test('a compacted topic reaches all brokers, and stays compacted', async () => {
 });
 
 test('what a broker refuses stands in the condition in its words', async () => {
-  await cluster.apply('Topic', 'name: odd', 'attributes: { colour: red }');
+  await apply('name: odd', 'attributes: { colour: red }');
   await stalled('odd', 'InvalidConfig');
-  const said = await cluster.condition('topics', 'odd', 'Stalled');
+  const said = await world.conditionOf('topics', 'odd', 'Stalled');
   expect(said?.message).toContain('attribute "colour" is unknown');
   await world.patch('topics', 'odd', { spec: { attributes: { colour: null } } });
   await ready('odd');
 });
 
 test('queues that are too many are closed and read on while somebody has to read them', async () => {
-  await cluster.apply('Topic', 'name: shrinks', 'queues: { read: 4, write: 4 }');
+  await apply('name: shrinks', 'queues: { read: 4, write: 4 }');
   await ready('shrinks');
-  await using producer = Producer.start(nodeRuntime(), { nameServers: world.nameServer('orders') });
+  await using producer = Producer.start(nodeRuntime(), { nameServers: world.nameServer('it') });
   for (let count = 0; count < 16; count++) await producer.send({ topic: 'shrinks', body: 'm' });
   await world.patch('topics', 'shrinks', { spec: { queues: { read: 2, write: 2 } } });
   await world.awaitCondition('topics', 'shrinks', { type: 'QueueShrink', status: 'True' });
   const closed = { readQueues: 4, writeQueues: 2 };
   await eventually(() => onBrokers('shrinks')).toMatchObject([closed, closed]);
-  await eventually(() => cluster.condition('topics', 'shrinks', 'QueueShrink')).toMatchObject({
+  await eventually(() => world.conditionOf('topics', 'shrinks', 'QueueShrink')).toMatchObject({
     reason: 'WaitingForConsumers',
     message: expect.stringContaining('nobody has read'),
   });
   // Undo the change: nothing is lost, and nothing waits any more.
   await world.patch('topics', 'shrinks', { spec: { queues: { read: 4, write: 4 } } });
-  await eventually(() => cluster.condition('topics', 'shrinks', 'QueueShrink')).toMatchObject({
+  await eventually(() => world.conditionOf('topics', 'shrinks', 'QueueShrink')).toMatchObject({
     status: 'False',
     reason: 'Done',
   });
 });
 
 test("a topic leaves a broker set after its last message there, or stays as nobody's", async () => {
-  const set = (name: string, groups: number) => ({
-    name,
-    groups,
-    replicas: 1,
-    durability: 'Async',
-  });
-  const brokerSets = [set('main', 2), set('side', 1)];
-  await world.patch('rocketmqclusters', 'orders', { spec: { brokerSets } });
-  await world.awaitReady('brokersets', 'orders-side');
-  const side = cluster.broker('orders-side-0-0');
-  const onSide = (topic: string) => cluster.access.findTopic(side, topic);
+  await world.server.apply(manifestOf({ groups: [...SPEC.groups, { name: 'side' }] }));
+  await world.awaitReady('brokersets', 'it-side');
+  const side = world.broker('it-side-0-0');
+  const onSide = (topic: string) => access.findTopic(side, topic);
   const sets = 'brokerSets: [main, side], queues: { read: 1, write: 1 }';
-  await cluster.apply('Topic', 'name: moves', `${sets}, deletionPolicy: Delete`);
-  await cluster.apply('Topic', 'name: stays', sets);
+  await apply('name: moves', `${sets}, deletionPolicy: Delete`);
+  await apply('name: stays', sets);
   await ready('moves');
   await ready('stays');
-  await using producer = Producer.start(nodeRuntime(), { nameServers: world.nameServer('orders') });
+  await using producer = Producer.start(nodeRuntime(), { nameServers: world.nameServer('it') });
   for (let count = 0; count < 6; count++) await producer.send({ topic: 'moves', body: 'm' });
 
   for (const name of ['moves', 'stays']) {
     await world.patch('topics', name, { spec: { brokerSets: ['main'] } });
   }
-  await eventually(() => cluster.condition('topics', 'moves', 'Reconciling')).toMatchObject({
+  await eventually(() => world.conditionOf('topics', 'moves', 'Reconciling')).toMatchObject({
     reason: 'LeavingSets',
     message: expect.stringContaining('nobody has read'),
   });
   expect(await onSide('moves')).toMatchObject({ perm: 4 });
   expect(await onBrokers('moves')).toMatchObject([{ perm: 6 }, { perm: 6 }]);
-  await eventually(() => world.server.kubectl(['get', 'events'])).toContain(
-    'on orders-side-0, which',
-  );
+  await eventually(() => world.server.kubectl(['get', 'events'])).toContain('on it-side-0, which');
 
   await using _consumer = await Consumer.start(nodeRuntime(), {
-    nameServers: world.nameServer('orders'),
+    nameServers: world.nameServer('it'),
     group: 'movers',
     subscriptions: { moves: '*' },
     startFrom: 'first',
     onMessage: () => undefined,
   });
   // Pretend that the topic was closed long ago, so that the test need not wait for a minute.
-  const leaving = [{ name: 'orders-side-0', step: 'Reading', since: '2026-01-01T00:00:00Z' }];
+  const leaving = [{ name: 'it-side-0', step: 'Reading', since: '2026-01-01T00:00:00Z' }];
   const patch = JSON.stringify({ status: { leaving } });
   const write = ['patch', 'topic', 'moves', '--subresource=status', '--type=merge', '-p', patch];
-  await eventually(() => cluster.condition('topics', 'moves', 'Reconciling')).not.toMatchObject({
+  await eventually(() => world.conditionOf('topics', 'moves', 'Reconciling')).not.toMatchObject({
     message: expect.stringContaining('messages'),
   });
   await world.server.kubectl(write);
-  await cluster.requestReconcile('topics', 'moves');
+  await world.requestReconcile('topics', 'moves');
   await eventually(() => onSide('moves')).toBe('none');
-  await eventually(() => cluster.condition('topics', 'moves', 'Reconciling')).toBeUndefined();
+  await eventually(() => world.conditionOf('topics', 'moves', 'Reconciling')).toBeUndefined();
   expect(await onBrokers('moves')).toMatchObject([{ perm: 6 }, { perm: 6 }]);
   const { status } = await world.require('topics', 'moves');
-  expect(status).toMatchObject({ brokerStatus: [{}, { name: 'orders-main-1' }] });
+  expect(status).toMatchObject({ brokerStatus: [{}, { name: 'it-main-1' }] });
   expect(status).not.toHaveProperty('leaving');
   expect(await onSide('stays')).toMatchObject({ perm: 6 });
 });
@@ -217,10 +216,10 @@ test('a namespace points at the cluster only when the cluster lists it', async (
 apiVersion: gantrymq.io/v1alpha1
 kind: Topic
 metadata: { name: theirs, namespace: team }
-spec: { clusterRef: { name: orders, namespace: default } }
+spec: { clusterRef: { name: it, namespace: default } }
 `);
   await stalled('theirs', 'NamespaceNotAllowed', 'team');
-  await world.patch('rocketmqclusters', 'orders', { spec: { allowedNamespaces: ['team'] } });
+  await world.patch('rocketmqclusters', 'it', { spec: { allowedNamespaces: ['team'] } });
   await ready('theirs', 'team');
   expect(await onBrokers('theirs')).toMatchObject([{ readQueues: 8 }, { readQueues: 8 }]);
 });
@@ -228,7 +227,7 @@ spec: { clusterRef: { name: orders, namespace: default } }
 test('a deleted one is removed from the brokers only with deletionPolicy Delete', async () => {
   await world.server.kubectl(['delete', 'topic', 'first', '--timeout=30s']);
   expect(await onBrokers('First_Topic')).toMatchObject([{}, {}]);
-  await cluster.apply('Topic', 'name: brief', 'deletionPolicy: Delete');
+  await apply('name: brief', 'deletionPolicy: Delete');
   await ready('brief');
   await world.server.kubectl(['delete', 'topic', 'brief', '--timeout=30s']);
   expect(await onBrokers('brief')).toEqual(['none', 'none']);

@@ -113,7 +113,7 @@ test('neither a copy of a broker under load nor the bucket has a password in pla
     const lastFile = await shop.runSteps(stepsOf(PAGE, 'Copy without snapshots'), scratch.path);
     expect(lastFile.trim()).toBe('abort');
   });
-  expect(seen.lost).toEqual([]);
+  expect(seen.violations).toEqual([]);
   await shop.until('rmq', 'orders', ({ status }) => Date.parse(status.backup?.lastAt) > sinceMs);
   const users = [admin, billing, BY_HAND, await userIn('orders-server-user')];
   const words = [BODY, BY_HAND.accessKey, ...users.map(({ secretKey }) => secretKey)];

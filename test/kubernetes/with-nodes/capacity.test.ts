@@ -4,9 +4,10 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import type { GroupStatus } from '../../../manifest/mod.ts';
 import { type RealNodes, startNodes } from '../real-nodes.ts';
+import { showOutcome } from '../traffic.ts';
 import { until } from '../until.ts';
 import { serveMetricsApi, sumMetric } from './metrics-api.ts';
-import { Namespace, print, showSeen } from './namespace.ts';
+import { Namespace, print } from './namespace.ts';
 
 const SET = 'orders-main';
 const MIB = 2 ** 20;
@@ -70,8 +71,8 @@ test('the volumes of a group grow under load, and no send is refused', LONG, asy
   const isBeyondFirstSize = async () => (await stored()) > 420 * MIB;
   const fill = () => until(isBeyondFirstSize, () => 'The brokers store too little', 600_000, 5000);
   const seen = await shop.whileSending('orders', fill, 16_000);
-  showSeen('volumes grow from 400Mi to 1Gi', seen);
-  expect(seen).toMatchObject({ lost: [], refused: 0 });
+  showOutcome('volumes grow from 400Mi to 1Gi', seen);
+  expect(seen).toMatchObject({ violations: [], refused: 0 });
 
   await applyCluster({ ...set, retentionHours: 73 });
   await shop.until('rmqbs', SET, ({ spec }) => spec.retentionHours === 73);
@@ -129,8 +130,8 @@ test('the groups follow a load that rises, falls, and rises during the drain', L
     clients.sendEvery(low);
     await untilGroups(['Ready']);
   });
-  showSeen('the autoscaler sets 3, 1, 3 and 1 groups', seen);
-  expect(seen).toMatchObject({ lost: [], refused: 0 });
+  showOutcome('the autoscaler sets 3, 1, 3 and 1 groups', seen);
+  expect(seen).toMatchObject({ violations: [], refused: 0 });
   print(await shop.kubectl('get', 'events', '--field-selector=reason=SuccessfulRescale'));
   expect(await shop.kubectl('get', 'events')).not.toContain('ScaleUndone');
 });

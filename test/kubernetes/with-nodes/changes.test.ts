@@ -6,7 +6,8 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { CLUSTER, run } from '../api-server.ts';
 import { type RealNodes, startNodes } from '../real-nodes.ts';
-import { type Clients, Namespace, type Seen, showSeen } from './namespace.ts';
+import { type Outcome, showOutcome, type Traffic } from '../traffic.ts';
+import { Namespace } from './namespace.ts';
 
 const SET = 'it-broker';
 const GROUPS = [`${SET}-0`, `${SET}-1`, `${SET}-2`];
@@ -61,8 +62,8 @@ afterAll(() => nodes.close());
 async function change(
   what: string,
   act: () => Promise<unknown>,
-  isThrough: (clients: Clients) => Promise<void>,
-): Promise<Seen & { readonly fewestReady: number }> {
+  isThrough: (clients: Traffic) => Promise<void>,
+): Promise<Outcome & { readonly fewestReady: number }> {
   const fewest = await shop.fewestBrokers();
   const seen = await shop.whileSending('it', async (clients) => {
     await act();
@@ -70,7 +71,7 @@ async function change(
     await shop.converged('rmqbs', SET);
     await shop.converged('rmq', 'it');
   });
-  showSeen(what, seen);
+  showOutcome(what, seen);
   return { ...seen, fewestReady: fewest() };
 }
 
@@ -87,7 +88,7 @@ async function settingIs(key: string, value: string): Promise<void> {
 }
 
 test('kubectl scale adds groups, which serve the topics of the others', async () => {
-  const { lost, groups } = await change(
+  const { violations, groups } = await change(
     'kubectl scale to 3 groups',
     () => shop.kubectl('scale', `rmqbs/${SET}`, '--replicas', '3'),
     async (clients) => {
@@ -95,7 +96,7 @@ test('kubectl scale adds groups, which serve the topics of the others', async ()
       await clients.untilGroupsAcknowledge(3);
     },
   );
-  expect(lost).toEqual([]);
+  expect(violations).toEqual([]);
   expect(Object.keys(groups).toSorted(), 'groups that took messages').toEqual(GROUPS);
   const route = await shop.admin('it', 'topic', 'route', 'ledger');
   for (const group of GROUPS) expect(route).toContain(group);
@@ -107,7 +108,7 @@ test('an edit of a dynamic key reaches running brokers, and no pod is touched', 
   const seen = await change('edit of a dynamic key', edit, () =>
     settingIs('maxMessageSize', '1048576'),
   );
-  expect(seen).toMatchObject({ lost: [], refused: 0, fewestReady: GROUPS.length });
+  expect(seen).toMatchObject({ violations: [], refused: 0, fewestReady: GROUPS.length });
   expect(await shop.brokerPods()).toEqual(before);
 });
 
@@ -117,7 +118,7 @@ test('an edit of a restart key replaces the pods, one group at a time', async ()
   const seen = await change('edit of a restart key', edit, () =>
     settingIs('defaultTopicQueueNums', '9'),
   );
-  expect(seen).toMatchObject({ lost: [], refused: 0, fewestReady: GROUPS.length - 1 });
+  expect(seen).toMatchObject({ violations: [], refused: 0, fewestReady: GROUPS.length - 1 });
   expect(kept(before, await shop.brokerPods())).toEqual([]);
 });
 
@@ -131,7 +132,7 @@ test('another image is rolled out, one group at a time', async () => {
       return pods.every(({ spec }) => spec.containers[0].image === 'gantry:again');
     }),
   );
-  expect(seen).toMatchObject({ lost: [], refused: 0, fewestReady: GROUPS.length - 1 });
+  expect(seen).toMatchObject({ violations: [], refused: 0, fewestReady: GROUPS.length - 1 });
   expect(kept(before, await shop.brokerPods())).toEqual([]);
 });
 
@@ -146,7 +147,7 @@ test('a larger size grows the file systems under running brokers', async () => {
       });
     }
   });
-  expect(seen).toMatchObject({ lost: [], refused: 0, fewestReady: GROUPS.length });
+  expect(seen).toMatchObject({ violations: [], refused: 0, fewestReady: GROUPS.length });
   expect(await shop.brokerPods()).toEqual(before);
 });
 

@@ -15,7 +15,7 @@ import { plugin } from '../plugin.ts';
 import { type RealNodes, startNodes } from '../real-nodes.ts';
 import { until } from '../until.ts';
 import { withGrpcTraffic } from './grpc-traffic.ts';
-import { Namespace, print, SLOW_MS } from './namespace.ts';
+import { Namespace, SLOW_MS } from './namespace.ts';
 
 const JAVA = (name: string): string =>
   fileURLToPath(new URL(`../../java/${name}`, import.meta.url));
@@ -83,7 +83,7 @@ test('a gRPC client outside uses the node port, and no call fails while the prox
 
   const before = await proxyPods();
   expect(before).toHaveLength(2);
-  const { sent, failures } = await withGrpcTraffic(endpoint, 'Outside', async () => {
+  const outcome = await withGrpcTraffic(endpoint, 'Outside', async () => {
     const tls = { issuer: { type: 'Secret', secretName: 'ours' } };
     await shop.patch('rmq', 'it', { spec: { proxy: { tls } } });
     await until(
@@ -93,8 +93,7 @@ test('a gRPC client outside uses the node port, and no call fails while the prox
     );
     await shop.converged('rmq', 'it');
   });
-  print(`proxies restarted: ${sent} messages sent and received, ${failures.length} failed calls`);
-  expect(failures).toEqual([]);
+  expect(outcome).toEqual({ violations: [], failures: [] });
   expect(await shop.kubectl('get', 'events')).not.toContain('FailedPreStopHook');
 
   const socket = connect({

@@ -89,17 +89,10 @@ export class ClosedShop extends Namespace implements AsyncDisposable {
     return await this.applications.start({ ...life, secret, nameServers: secret[key] ?? '' });
   }
 
-  async killProcess(pod: string): Promise<void> {
-    const { spec, status } = await this.require('pod', pod);
-    const id = String(status.containerStatuses[0].containerID).replace('containerd://', '');
-    const onNode = ['exec', '--name', this.nodes.name, '--node', String(spec.nodeName)];
-    await run(CLUSTER, [...onNode, 'ctr', '-n', 'k8s.io', 'task', 'kill', '-s', 'SIGKILL', id]);
-  }
-
   /** Ends the process of the master with SIGKILL, and waits for the next master. */
   async killMaster(): Promise<void> {
     const before = await this.#findMaster();
-    await this.killProcess(before ?? 'none');
+    await this.signal(before ?? 'none', 'SIGKILL');
     await until(
       async () => ((await this.#findMaster()) ?? before) !== before,
       () => `${before} is still the master`,

@@ -1,8 +1,9 @@
 /** Consumers of a replicated group go on in a rolling update, and on full volumes. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { showOutcome } from '../traffic.ts';
 import { ClosedShop } from './closed-shop.ts';
-import { SLOW_MS, showSeen } from './namespace.ts';
+import { SLOW_MS } from './namespace.ts';
 
 const PAUSE_MS_MAX = 2000;
 const CHECKPOINT_MS = 20_000;
@@ -68,9 +69,9 @@ test('a rolling update pauses no producer and no consumer for long', async () =>
     await java.works();
   });
   await java.end();
-  showSeen('rolling update', ours);
+  showOutcome('rolling update', ours);
   shop.applications.show(sinceMs);
-  expect(ours.lost).toEqual([]);
+  expect(ours.violations).toEqual([]);
   const { longestDeliveryMs, longestPauseMs } = ours;
   const pauses = { ...java.pausesMs(sinceMs), longestDeliveryMs, longestPauseMs };
   expect(Object.entries(pauses).filter(([, ms]) => ms > PAUSE_MS_MAX)).toEqual([]);
@@ -85,7 +86,7 @@ test('brokers on full volumes serve consumers after a clean stop and after a cra
   // A full group serves what its checkpoints cover.
   await sleep(CHECKPOINT_MS);
   const stop = (pod: string) => shop.kubectl('delete', 'pod', pod, '--wait=false');
-  for (const end of [stop, (pod: string) => shop.killProcess(pod)]) {
+  for (const end of [stop, (pod: string) => shop.signal(pod, 'SIGKILL')]) {
     await runInBrokers(FILL);
     await restartAll((pods) => Promise.all(pods.map((pod) => end(pod))));
     await expect.poll(() => shop.consume('it', 'kept'), SLOWLY).toContain('sent-before');

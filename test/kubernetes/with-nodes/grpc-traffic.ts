@@ -1,15 +1,19 @@
 /** RocketMQ's own gRPC client for Node, which sends and receives while a test changes something. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Producer, SimpleConsumer } from 'rocketmq-client-nodejs';
+import { check, describeViolations } from '../../history/checker.ts';
+import { Recording } from '../../history/recording.ts';
+import { awaitDeliveries } from '../traffic.ts';
 import { until } from '../until.ts';
 import { SLOW_MS } from './namespace.ts';
 
-interface Traffic {
-  readonly sent: number;
+interface GrpcOutcome {
+  readonly violations: readonly string[];
   /** The errors that the application got. */
   readonly failures: readonly string[];
 }
 
+const GROUP = 'outside';
 const ignore = (): void => undefined;
 /** The default timeout of three seconds is too short for an overloaded machine. */
 const OPTIONS = {
@@ -18,18 +22,18 @@ const OPTIONS = {
   logger: { info: ignore, warn: ignore, error: ignore, debug: ignore },
 };
 
-/** Resolves when all messages from before, during and after `change` have been received. */
+/** Sends and receives before, during and after `change`. */
 export async function withGrpcTraffic(
   endpoints: string,
   topic: string,
   change: () => Promise<void>,
-): Promise<Traffic> {
+): Promise<GrpcOutcome> {
   const producer = new Producer({ ...OPTIONS, endpoints, maxAttempts: 1 });
   const subscriptions = new Map([[topic, '*']]);
   const consumer = new SimpleConsumer({
     ...OPTIONS,
     endpoints,
-    consumerGroup: 'outside',
+    consumerGroup: GROUP,
     subscriptions,
     awaitDuration: 5000,
     maxRetryAttempts: 1,
@@ -39,31 +43,37 @@ export async function withGrpcTraffic(
     await client.startup();
     clients.defer(() => client.shutdown());
   }
-  const sent: string[] = [];
-  const received = new Set<string>();
+  const recording = new Recording();
+  const { write } = recording;
   const failures: string[] = [];
-  await using _sending = repeat(failures, async () => {
-    sent.push((await producer.send({ topic, body: Buffer.from('hello') })).messageId);
-  });
+  write({ type: 'subscribed', group: GROUP, member: GROUP, topic, from: 'first' });
   await using _receiving = repeat(failures, async () => {
     for (const message of await consumer.receive(32, 60_000)) {
       await consumer.ack(message);
-      received.add(message.messageId);
+      write({ type: 'delivered', id: message.body.toString(), group: GROUP });
     }
   });
-  const awaitMore = async (): Promise<number> => {
-    const count = sent.length + 20;
-    await until(
-      () => sent.length >= count && sent.slice(0, count).every((id) => received.has(id)),
-      () =>
-        `${received.size} of ${sent.length} messages have arrived; ${failures.slice(0, 3).join('; ')}`,
+  let count = 0;
+  await using sending = repeat(failures, async () => {
+    const id = String(count++);
+    write({ type: 'send', id, client: GROUP, topic });
+    await producer.send({ topic, body: Buffer.from(id) });
+    write({ type: 'acknowledged', id });
+  });
+  const untilMoreArrive = (): Promise<void> => {
+    const wanted = String(count + 20);
+    return until(
+      () => recording.events.some((it) => it.type === 'delivered' && it.id === wanted),
+      () => `Message ${wanted} has not arrived; ${failures.slice(0, 3).join('; ')}`,
       SLOW_MS,
     );
-    return count;
   };
-  await awaitMore();
+  await untilMoreArrive();
   await change();
-  return { sent: await awaitMore(), failures };
+  await untilMoreArrive();
+  await sending[Symbol.asyncDispose]();
+  const history = await awaitDeliveries(() => recording.read(), SLOW_MS);
+  return { violations: describeViolations(check(history)), failures };
 }
 
 /** Repeats `step` until the scope is left. */

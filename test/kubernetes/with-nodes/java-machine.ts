@@ -6,9 +6,9 @@ import type { Running } from '../../processes/running.ts';
 import { Scratch } from '../../processes/scratch.ts';
 import type { RealNodes } from '../real-nodes.ts';
 import { until } from '../until.ts';
+import { PEER } from './applications.ts';
 import { SLOW_MS } from './namespace.ts';
 
-const PEER = fileURLToPath(new URL('../../java/peer', import.meta.url));
 const GANTRY = fileURLToPath(new URL('../../../bin/gantry', import.meta.url));
 
 /** The first reaches pods and their names, the second only the nodes. */

@@ -8,8 +8,9 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { isReady } from '../fewest-ready.ts';
 import { clusterManifest } from '../manifests.ts';
 import { type RealNodes, startNodes } from '../real-nodes.ts';
+import { type Outcome, showOutcome } from '../traffic.ts';
 import { until } from '../until.ts';
-import { Namespace, type Seen, SLOW_MS, showSeen } from './namespace.ts';
+import { Namespace, SLOW_MS } from './namespace.ts';
 
 const SET = 'it-broker';
 const GROUP = 'it-broker-0';
@@ -74,7 +75,7 @@ interface Loss {
 }
 
 /** Takes away the broker's node and gives it back, while clients are active. */
-async function whileLost({ what, lose, mend, leaves }: Loss): Promise<Seen> {
+async function whileLost({ what, lose, mend, leaves }: Loss): Promise<Outcome> {
   const [before, other] = [await lifeOf(BROKER), await lifeOf(OTHER)];
   expect(other.node, 'the other group is elsewhere').not.toBe(before.node);
   const claim = (await shop.require('pvc', CLAIM)).metadata.uid;
@@ -97,7 +98,7 @@ async function whileLost({ what, lose, mend, leaves }: Loss): Promise<Seen> {
     await shop.converged('rmq', 'it');
     await shop.converged('rmqbs', SET);
   });
-  showSeen(what, seen);
+  showOutcome(what, seen);
   await shop.condition('rmqbs', SET, { type: 'ReplicationHealthy', status: 'True' });
   expect((await lifeOf(BROKER)).node, 'it is back where its volume is').toBe(node);
   expect((await shop.require('pvc', CLAIM)).metadata.uid, 'with its volume').toBe(claim);
@@ -118,8 +119,8 @@ async function isSaid(): Promise<void> {
 }
 
 /** No acknowledged message is lost, and the other group takes over the lost broker's share. */
-function expectServed({ lost, refused, longestSendMs, groups, seconds }: Seen): void {
-  expect(lost).toEqual([]);
+function expectServed({ violations, refused, longestSendMs, groups, seconds }: Outcome): void {
+  expect(violations).toEqual([]);
   expect(refused).toBe(0);
   expect(longestSendMs).toBeLessThan(SEND_MS);
   expect(Object.keys(groups).toSorted()).toEqual([GROUP, 'it-broker-1']);

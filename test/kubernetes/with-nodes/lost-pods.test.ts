@@ -3,10 +3,10 @@
  * with all messages it has acknowledged.
  */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { CLUSTER, run } from '../api-server.ts';
 import { type RealNodes, startNodes } from '../real-nodes.ts';
+import { showOutcome } from '../traffic.ts';
 import { until } from '../until.ts';
-import { Namespace, print, SLOW_MS, showSeen } from './namespace.ts';
+import { Namespace, print, SLOW_MS } from './namespace.ts';
 
 const BROKER = 'it-broker-0-0';
 
@@ -82,20 +82,10 @@ async function whileLost(what: string, end: () => Promise<unknown>): Promise<[Li
     );
     await shop.converged('rmqbs', 'it-broker');
   });
-  showSeen(what, seen);
-  expect(seen.lost).toEqual([]);
+  showOutcome(what, seen);
+  expect(seen.violations).toEqual([]);
   if (after === undefined) throw new Error(`${BROKER} is not ready`);
   return [before, after];
-}
-
-/** Sends a signal to the broker's process, from the node. */
-async function signal(name: string): Promise<void> {
-  const { status } = await shop.require('pod', BROKER);
-  const id = String(status.containerStatuses[0].containerID).replace('containerd://', '');
-  const inNode = ['exec', '--name', nodes.name, '--node', 'node1'];
-  const tasks = await run(CLUSTER, [...inNode, 'ctr', '--namespace', 'k8s.io', 'tasks', 'list']);
-  const [, pid = ''] = new RegExp(`^${id}\\s+(\\d+)`, 'm').exec(tasks) ?? [];
-  await run(CLUSTER, [...inNode, 'kill', `-${name}`, pid]);
 }
 
 function evict(): Promise<string> {
@@ -114,12 +104,12 @@ test('clients are told the names of pods, which outlive their addresses', async 
 });
 
 test('a process that is killed is started again in its pod, with its messages', async () => {
-  const [before, after] = await whileLost('kill -9', () => signal('KILL'));
+  const [before, after] = await whileLost('kill -9', () => shop.signal(BROKER, 'SIGKILL'));
   expect(after.uid).toBe(before.uid);
 });
 
 test('a process that hangs is found by the liveness probe, and started again', async () => {
-  const [before, after] = await whileLost('kill -STOP', () => signal('STOP'));
+  const [before, after] = await whileLost('kill -STOP', () => shop.signal(BROKER, 'SIGSTOP'));
   expect(after.uid).toBe(before.uid);
 });
 

@@ -4,23 +4,20 @@
  * cluster's names.
  */
 import assert from 'node:assert/strict';
-import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Credentials } from '../../../client/mod.ts';
 import { definitions } from '../../../manifest/mod.ts';
 import { Running } from '../../processes/running.ts';
-import { Scratch } from '../../processes/scratch.ts';
 import { CLUSTER, PROGRAMS, run } from '../api-server.ts';
 import { DashboardPage } from '../dashboard-page.ts';
 import { fewestReady } from '../fewest-ready.ts';
-import type { KubeObject } from '../kube-api.ts';
-import { type Ledger, type LedgerReport, untilGroupsAcknowledge } from '../ledger.ts';
+import { hasCondition, type KubeObject } from '../kube-api.ts';
 import { GANTRY, type RealNodes } from '../real-nodes.ts';
+import { type Outcome, Traffic, type TrafficPlan } from '../traffic.ts';
 import { until } from '../until.ts';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
-const LEDGER = fileURLToPath(new URL('../ledger-program.ts', import.meta.url));
 
 export const OPERATOR_CHART = join(ROOT, 'charts/gantry-operator');
 export const CLUSTER_CHART = join(ROOT, 'charts/gantry-cluster');
@@ -50,15 +47,13 @@ export const SLOW_MS = 180_000;
 export class Namespace {
   readonly nodes: RealNodes;
   readonly name: string;
-  /** The variables that sign its clients in. */
-  readonly #user: readonly string[];
+  /** Its clients sign in as this user. */
+  readonly #user: Credentials | undefined;
 
   constructor(nodes: RealNodes, name: string, user?: Credentials) {
     this.nodes = nodes;
     this.name = name;
-    this.#user = user
-      ? [`GANTRY_ACCESS_KEY=${user.accessKey}`, `GANTRY_SECRET_KEY=${user.secretKey}`]
-      : [];
+    this.#user = user;
   }
 
   /** The same namespace, with clients that sign in as `user`. */
@@ -174,6 +169,14 @@ export class Namespace {
     return new Map(pods.map(({ metadata: { name, uid } }) => [name, uid]));
   }
 
+  /** Sends a signal to the process of a pod, from its node. */
+  async signal(pod: string, signal: NodeJS.Signals): Promise<void> {
+    const { spec, status } = await this.require('pod', pod);
+    const id = String(status.containerStatuses[0].containerID).replace('containerd://', '');
+    const onNode = ['exec', '--name', this.nodes.name, '--node', String(spec.nodeName)];
+    await run(CLUSTER, [...onNode, 'ctr', '-n', 'k8s.io', 'task', 'kill', '-s', signal, id]);
+  }
+
   /** Counts from now on; the returned function gives the lowest number of ready brokers. */
   fewestBrokers(): Promise<() => number> {
     return fewestReady(this.nodes.api, '-broker-', this.name);
@@ -198,15 +201,11 @@ export class Namespace {
 
   /** Runs `gantry admin` in the cluster's network, with its names. */
   admin(cluster: string, ...args: readonly string[]): Promise<string> {
-    const command = [
-      'env',
-      ...this.#user,
-      GANTRY,
-      'admin',
-      ...args,
-      '-n',
-      this.nameServer(cluster),
-    ];
+    const { accessKey, secretKey } = this.#user ?? {};
+    const keys = accessKey
+      ? [`GANTRY_ACCESS_KEY=${accessKey}`, `GANTRY_SECRET_KEY=${secretKey}`]
+      : [];
+    const command = ['env', ...keys, GANTRY, 'admin', ...args, '-n', this.nameServer(cluster)];
     return run(CLUSTER, ['exec', '--name', this.nodes.name, ...command]);
   }
 
@@ -220,65 +219,23 @@ export class Namespace {
     return this.admin(cluster, 'consume', '-t', topic, ...much);
   }
 
-  /** What clients of the topic `ledger` saw during `change`, and how long it took. */
+  /** Clients of the topic `ledger`. */
+  traffic(cluster: string, plan: Partial<TrafficPlan> = {}): Promise<Traffic> {
+    const security = this.#user ? { credentials: this.#user } : {};
+    const whole = { nameServers: this.nameServer(cluster), topic: 'ledger', security, ...plan };
+    return Traffic.start(whole, (command) => this.nodes.inside(command));
+  }
+
+  /** What these clients saw during `change`. */
   async whileSending(
     cluster: string,
-    change: (clients: Clients) => Promise<void>,
+    change: (clients: Traffic) => Promise<void>,
     bodyBytes = 0,
-  ): Promise<Seen> {
-    using scratch = new Scratch();
-    const options = {
-      nameServers: this.nameServer(cluster),
-      topic: 'ledger',
-      folder: scratch.path,
-      bodyBytes,
-    };
-    const flags = Object.entries(options).map(([name, value]) => `--${name}=${value}`);
-    await using ledger = this.nodes.inside([
-      'env',
-      ...this.#user,
-      process.execPath,
-      LEDGER,
-      ...flags,
-    ]);
-    const acknowledged = join(scratch.path, 'acknowledged.jsonl');
-    await until(
-      () => (statSync(acknowledged, { throwIfNoEntry: false })?.size ?? 0) > 0,
-      () => 'No message was acknowledged',
-    );
-    const startMs = Date.now();
-    await change({
-      untilGroupsAcknowledge: (count) => untilGroupsAcknowledge(scratch.path, count),
-      sendEvery: (periodMs) => writeFileSync(join(scratch.path, 'period'), String(periodMs)),
-    });
-    const seconds = (Date.now() - startMs) / 1000;
-    await ledger.stop('SIGTERM', SLOW_MS);
-    const report = ledger.output.trimEnd().split('\n').at(-1) ?? '';
-    return { ...(JSON.parse(report) as LedgerReport), seconds };
+  ): Promise<Outcome> {
+    await using traffic = await this.traffic(cluster, { bodyBytes });
+    await change(traffic);
+    return await traffic.finish();
   }
-}
-
-/** The clients of the topic `ledger`, while they run. */
-export interface Clients extends Pick<Ledger, 'untilGroupsAcknowledge'> {
-  /** Sets the time between two sends of each of the four senders. */
-  sendEvery(periodMs: number): void;
-}
-
-export interface Seen extends LedgerReport {
-  /** Duration of the change. */
-  readonly seconds: number;
-}
-
-/** Prints one line of figures, for people who read the output of the tests. */
-export function showSeen(what: string, seen: Seen): void {
-  const { seconds, acknowledged, refused, lost, longestPauseMs, longestSendMs, pauses } = seen;
-  const counts = pauses.join(' ');
-  print(
-    `${what}: ${seconds.toFixed(1)} s; ${acknowledged} acknowledged, ${refused} refused, ` +
-      `${lost.length} lost; longest send ${longestSendMs} ms, longest pause ${longestPauseMs} ms; ` +
-      `longest wait for a delivery ${seen.longestDeliveryMs} ms; ` +
-      `pauses to 10 ms, 100 ms, 1 s, 3 s, 10 s, 30 s, longer: ${counts}`,
-  );
 }
 
 export function print(text: string): void {
@@ -297,8 +254,8 @@ function findCondition(
 
 function isConverged(object: KubeObject): boolean {
   return (
-    findCondition(object, { type: 'Ready', status: 'True' }) !== undefined &&
-    findCondition(object, { type: 'Reconciling' }) === undefined &&
-    findCondition(object, { type: 'ConfigApplied', status: 'False' }) === undefined
+    hasCondition(object, { type: 'Ready', status: 'True' }) &&
+    !hasCondition(object, { type: 'Reconciling' }) &&
+    !hasCondition(object, { type: 'ConfigApplied', status: 'False' })
   );
 }

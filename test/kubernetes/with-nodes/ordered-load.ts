@@ -1,7 +1,11 @@
-/** Runs `OrderedLoad.java` in the cluster's network, and keeps the account of its sequences. */
+/** Runs `OrderedLoad.java` in the cluster's network, and follows its history. */
 import { writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { check, describeViolations } from '../../history/checker.ts';
+import type { Event, EventOf } from '../../history/events.ts';
+import { longestPauseMs } from '../../history/figures.ts';
+import { HistoryFile } from '../../history/history-file.ts';
 import type { Running } from '../../processes/running.ts';
 import { Scratch } from '../../processes/scratch.ts';
 import type { RealNodes } from '../real-nodes.ts';
@@ -10,17 +14,10 @@ import { SLOW_MS } from './namespace.ts';
 
 const CACHE = process.env['GANTRY_PEER_CACHE'] ?? join(homedir(), '.cache/gantry-peer');
 
-interface Line {
-  readonly number: number;
-  readonly atMs: number;
-}
-
 export class OrderedLoad implements AsyncDisposable {
   readonly #scratch = new Scratch();
   readonly #process: Running;
-  /** By verb and sequence, such as `sent grpc-0`. */
-  readonly #lines = new Map<string, Line[]>();
-  #readLength = 0;
+  readonly #file = new HistoryFile(join(this.#scratch.path, 'history'));
 
   constructor(
     nodes: RealNodes,
@@ -38,64 +35,64 @@ export class OrderedLoad implements AsyncDisposable {
     this.#process = nodes.inside(['/usr/bin/env', 'java', ...flags, source, ...servers, path]);
   }
 
+  get events(): readonly Event[] {
+    return this.#file.read();
+  }
+
   /** Resolves when each sequence has sent a message from now on, and its consumer has got it. */
   async flows(): Promise<void> {
     await this.#process.seen(/^started$/m, SLOW_MS);
-    const sinceMs = Date.now();
-    const stuck = () =>
-      this.#all('sent').flatMap(([key, sent]) => {
-        const got = key.includes('probe') ? sent : this.#gotOf(key);
-        const first = sent.find(({ atMs }) => atMs > sinceMs)?.number ?? Infinity;
-        return (got.at(-1)?.number ?? -1) > first ? [] : key;
-      });
+    const { length } = this.events;
+    const stuck = (): string[] => {
+      const recent = this.events.slice(length);
+      const sent = new Set(recent.flatMap((it) => (it.type === 'send' ? it.id : [])));
+      const through = recent.flatMap((it) =>
+        isThrough(it) && sent.has(it.id) ? sequenceOf(it) : [],
+      );
+      const all = new Set(this.events.filter((it) => it.type === 'send').map(sequenceOf));
+      return [...all.difference(new Set(through))];
+    };
     await until(
-      () => stuck().length === 0 && this.#all('got grpc').length > 0,
+      () =>
+        stuck().length === 0 && this.events.some((it) => isThrough(it) && it.id.startsWith('grpc')),
       () => `Stuck: ${stuck().join(', ')}\n${this.#process.tail()}`,
       SLOW_MS,
       500,
     );
   }
 
-  /** The longest time since then without a line, in any sequence whose key begins with `start`. */
-  pauseMs(start: string, sinceMs: number): number {
-    const gaps = this.#all(start).flatMap(([, lines]) =>
-      lines.map(({ atMs }, at) => atMs - Math.max(sinceMs, lines[at - 1]?.atMs ?? atMs)),
+  /** The longest pause since then in any sequence of the topic. */
+  pauseMs(type: 'acknowledged' | 'delivered', topic: string, sinceMs: number): number {
+    const all = this.events.filter(
+      (it): it is EventOf<typeof type> => it.type === type && it.id.startsWith(topic),
     );
-    return gaps.reduce((most, ms) => Math.max(most, ms), 0);
+    const sequences = Map.groupBy(all, sequenceOf).values();
+    return Math.max(0, ...sequences.map((events) => longestPauseMs(events, sinceMs)));
   }
 
-  /** `passedOver`: when each message was acknowledged that had not arrived before a later one. */
-  get account() {
-    const account = { delivered: 0, repeats: 0, passedOver: [] as number[] };
-    for (const [key, sent] of this.#all('sent')) {
-      let next = 0;
-      for (const { number } of this.#gotOf(key)) {
-        account[number < next ? 'repeats' : 'delivered']++;
-        for (const { atMs } of sent.slice(next, number)) account.passedOver.push(atMs);
-        next = Math.max(next, number + 1);
-      }
-    }
-    return account;
+  /** The violations so far, while it goes on. Messages that are sent after this call may still come. */
+  async judge(...disturbances: readonly EventOf<'disturbed'>[]): Promise<string[]> {
+    const askedMs = Date.now();
+    await this.flows();
+    const violations = check([...this.events, ...disturbances]).filter(
+      ({ rule, messages }) => rule !== 'lost' || messages.some(({ send }) => send.atMs < askedMs),
+    );
+    return describeViolations(violations);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#process.stop('SIGKILL');
     this.#scratch[Symbol.dispose]();
   }
+}
 
-  #gotOf(key: string): Line[] {
-    return this.#lines.get(key.replace('sent', 'got')) ?? [];
-  }
+function sequenceOf({ id }: { readonly id: string }): string {
+  return id.slice(0, id.lastIndexOf('.'));
+}
 
-  #all(start: string): [string, Line[]][] {
-    const { output } = this.#process;
-    const fresh = output.slice(this.#readLength, output.lastIndexOf('\n') + 1);
-    this.#readLength += fresh.length;
-    for (const [, key = '', number, atMs] of fresh.matchAll(/^((?:sent|got) \S+) (\d+) (\d+)$/gm)) {
-      const lines = this.#lines.get(key) ?? [];
-      this.#lines.set(key, lines);
-      lines.push({ number: Number(number), atMs: Number(atMs) });
-    }
-    return [...this.#lines].filter(([key]) => key.startsWith(start));
-  }
+/** The topic `probe` has no consumer. */
+function isThrough(event: Event): event is EventOf<'acknowledged' | 'delivered'> {
+  return (
+    event.type === 'delivered' || (event.type === 'acknowledged' && event.id.startsWith('probe'))
+  );
 }

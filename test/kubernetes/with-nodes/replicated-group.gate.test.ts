@@ -4,14 +4,16 @@
  * time, because it knows an address of the group. Its pauses are printed. Its heartbeats are
  * frequent, because each is one attempt to reach the master directly.
  */
-import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { Running } from '../../processes/running.ts';
+import { check, describeViolations } from '../../history/checker.ts';
+import { longestPauseMs, longestQueuePauseMs } from '../../history/figures.ts';
+import { JavaClient } from '../../history/java-client.ts';
 import { Scratch } from '../../processes/scratch.ts';
 import { run } from '../api-server.ts';
 import { type RealNodes, startNodes } from '../real-nodes.ts';
 import { until } from '../until.ts';
+import { showFigures } from './applications.ts';
 import { Namespace, SLOW_MS } from './namespace.ts';
 
 const JAVA = (name: string): string =>
@@ -40,7 +42,7 @@ spec: { clusterRef: { name: it } }
 let nodes: RealNodes;
 let shop: Namespace;
 let scratch: Scratch;
-let client: Running;
+let client: JavaClient;
 
 beforeAll(async () => {
   await run(JAVA('install'), []);
@@ -51,20 +53,21 @@ beforeAll(async () => {
   await shop.apply(CLUSTER);
   await whole();
   await shop.converged('rmqt', 'ledger');
-  const java = '-Xmx1g -Dledger.keepsRoute=true -Dledger.heartbeatMs=1100';
-  const settings = [`PEER_RUN=${scratch.path}`, `PEER_JAVA=${java}`];
-  const what = ['client', 'FaultLedger', shop.nameServer('it'), 'ledger', '100', stopFile()];
-  client = nodes.inside(['/usr/bin/env', ...settings, JAVA('peer'), ...what]);
-  await acknowledged();
+  const settings = [`PEER_RUN=${scratch.path}`, 'PEER_JAVA=-Xmx1g'];
+  const periods = { producerRouteMs: 2 ** 31 - 1, heartbeatMs: 1100 };
+  const options = { nameServers: shop.nameServer('it'), topic: 'ledger', ...periods };
+  client = new JavaClient(scratch.path, options, (words) =>
+    nodes.inside(['/usr/bin/env', ...settings, JAVA('peer'), ...words]),
+  );
+  await client.process.seen(/^started$/m, SLOW_MS);
+  await client.resumed(SLOW_MS);
 });
 
 afterAll(async () => {
-  await client.stop('SIGKILL');
+  await client[Symbol.asyncDispose]();
   await nodes.close();
   scratch[Symbol.dispose]();
 });
-
-const stopFile = (): string => `${scratch.path}/stop`;
 
 /** Resolves when all brokers are in sync and nothing is under way. */
 async function whole(): Promise<void> {
@@ -73,21 +76,13 @@ async function whole(): Promise<void> {
   await shop.condition('rmqbs', SET, { type: 'ReplicationHealthy', status: 'True' });
 }
 
-/** Waits until the default producer gets acknowledgements after the next second; returns how many. */
-async function acknowledged(): Promise<number> {
-  const fromMs = Date.now() + 1000;
-  const count = (): number => {
-    const counts = [...client.output.slice(-5000).matchAll(/^sent (\d+) (\d+) \d+$/gm)]
-      .filter(([, atMs]) => Number(atMs) >= fromMs)
-      .map(([, , sent]) => Number(sent));
-    return (counts.at(-1) ?? 0) - (counts.at(0) ?? 0);
-  };
-  await until(
-    () => count() > 0,
-    () => client.tail(),
-    SLOW_MS,
-  );
-  return count();
+/** Waits until both producers send again. Prints the pause of the default one, and counts its messages. */
+async function countResumed(what: string, sinceMs: number): Promise<number> {
+  const before = client.acknowledgements('default').length;
+  await client.resumed(SLOW_MS);
+  const all = client.acknowledgements('default');
+  console.log(`${what}: ${longestPauseMs(all, sinceMs)} ms without an acknowledgement`);
+  return all.length - before;
 }
 
 interface Group {
@@ -105,14 +100,6 @@ async function master(): Promise<Group['members'][number]> {
   const found = await findMaster();
   if (found === undefined) throw new Error('there is no master');
   return found;
-}
-
-/** The longest time without an acknowledgement, or a delivery from a queue, that has ended since then. */
-function longestPauseMs(sinceMs: number, who: 'default' | 'consumer' = 'default'): number {
-  const pauses = [...client.output.matchAll(new RegExp(`^pause ${who} (\\d+) (\\d+)$`, 'gm'))]
-    .filter(([, , to]) => Number(to) > sinceMs)
-    .map(([, from, to]) => Number(to) - Number(from));
-  return Math.max(0, ...pauses);
 }
 
 async function anotherMaster(before: string): Promise<void> {
@@ -154,8 +141,8 @@ test('brokers learn their zones from the operator', async () => {
 test('clients move to the master without a failed send, while the Service leads to all brokers', async () => {
   await allDirect();
   expect(await podsOfService()).toHaveLength(3);
-  const sinceFirstSend = client.output.slice(client.output.search(/^sent /m));
-  expect(sinceFirstSend).not.toMatch(/^refused /m);
+  const sinceStart = client.events.slice(client.events.findIndex((it) => it.type === 'subscribed'));
+  expect(sinceStart.filter((it) => it.type === 'refused')).toEqual([]);
 });
 
 test('a client goes on without a new route when the pod of the master is killed', async () => {
@@ -163,8 +150,7 @@ test('a client goes on without a new route when the pod of the master is killed'
   const sinceMs = Date.now();
   await nodes.kubectl(['-n', 'shop', 'delete', 'pod', pod, '--grace-period=0', '--force']);
   await anotherMaster(pod);
-  expect(await acknowledged()).toBeGreaterThan(0);
-  console.log(`pod killed: ${longestPauseMs(sinceMs)} ms without an acknowledgement`);
+  expect(await countResumed('pod killed', sinceMs)).toBeGreaterThan(0);
   await whole();
 });
 
@@ -173,8 +159,7 @@ test('and when the node of the master loses its power', async () => {
   const sinceMs = Date.now();
   await nodes.node('kill', node);
   await anotherMaster(pod);
-  expect(await acknowledged()).toBeGreaterThan(0);
-  console.log(`node lost: ${longestPauseMs(sinceMs)} ms without an acknowledgement`);
+  expect(await countResumed('node lost', sinceMs)).toBeGreaterThan(0);
   await nodes.node('start', node);
   await whole();
 });
@@ -193,8 +178,7 @@ test('with `advertise.target: Master`, the Service follows the master', async ()
   await nodes.kubectl(['-n', 'shop', 'delete', 'pod', pod, '--grace-period=0', '--force']);
   await anotherMaster(pod);
   await leadsTo((await master()).pod);
-  expect(await acknowledged()).toBeGreaterThan(0);
-  console.log(`the only target killed: ${longestPauseMs(sinceMs)} ms without an acknowledgement`);
+  expect(await countResumed('the only target killed', sinceMs)).toBeGreaterThan(0);
 });
 
 async function podsOfService(): Promise<string[]> {
@@ -204,8 +188,8 @@ async function podsOfService(): Promise<string[]> {
 }
 
 test('nothing that was acknowledged is lost', async () => {
-  writeFileSync(stopFile(), '');
-  const [balance = ''] = /^\{"acknowledged".*\}$/m.exec(await client.done(0, SLOW_MS)) ?? [];
-  console.log(`${balance}\nthe consumer paused for up to ${longestPauseMs(0, 'consumer')} ms`);
-  expect(JSON.parse(balance)).toMatchObject({ lost: 0, disordered: 0 });
+  const history = await client.finish();
+  showFigures('in all', history);
+  console.log(`the consumer paused for up to ${longestQueuePauseMs(history)} ms`);
+  expect(describeViolations(check(history))).toEqual([]);
 });

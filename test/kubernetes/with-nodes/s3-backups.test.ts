@@ -2,20 +2,23 @@
  * An encrypted cluster is backed up to a real S3 server under load and across a failover, is deleted, and
  * is restored to a whole minute under another name. The tests go on from each other.
  */
-import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { check, describeViolations } from '../../history/checker.ts';
+import type { Event, EventOf } from '../../history/events.ts';
 import { Scratch } from '../../processes/scratch.ts';
 import { BUCKET, KEYS, type Seaweed, startSeaweed } from '../../s3/seaweed.ts';
 import { idOf, keyLine } from '../../stores/keys.ts';
 import { CLUSTER, run } from '../api-server.ts';
 import { type RealNodes, startNodes } from '../real-nodes.ts';
+import type { Traffic, TrafficPlan } from '../traffic.ts';
 import { until } from '../until.ts';
 import { Namespace, print, SLOW_MS } from './namespace.ts';
 
-const PROGRAM = join(import.meta.dirname, 'stored-program.ts');
 const CONTROL_HOST = '10.200.0.1';
 const MINUTE_MS = 60_000;
+const QUIET_MS = 6000;
 /** Encryption adds a salt and a tag to each object. */
 const ADDED_BYTES = 32;
 const small = { storage: { size: '1Gi' }, update: { settle: '1s' } };
@@ -39,8 +42,9 @@ let seaweed: Seaweed;
 let scratch: Scratch;
 let s3: object;
 let cutMs: number;
-let acknowledged: Set<string>;
-let original: string[];
+/** Each message that the backups have up to the cut, with the time at which it was stored. */
+let expected: string[];
+let readerCount = 0;
 let user: { accessKey: string; secretKey: string };
 
 const create = (kind: string, name: string, spec: object) =>
@@ -51,26 +55,34 @@ const applySecret = (name: string, stringData: object) =>
   shop.apply(JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name }, stringData }));
 const secret = async (name: string, key: string): Promise<string> =>
   atob((await shop.require('secrets', name))['data'][key]);
-const linesOf = (path: string): string[] => readFileSync(path, 'utf8').split('\n').slice(0, -1);
-const timeOf = (line: string): number => Number(line.split(' ')[1]);
+const linesOf = (deliveries: readonly EventOf<'delivered'>[]): string[] =>
+  deliveries.map(({ id, place }) => `${id} ${place?.storedMs}`).toSorted();
 
-/** A folder for `stored-program.ts`. */
-async function clientOf(cluster: string, credentials = user): Promise<string> {
-  const folder = join(scratch.path, cluster);
+async function startClients(
+  cluster: string,
+  plan: Partial<TrafficPlan>,
+  credentials = user,
+): Promise<Traffic> {
   const trusted = await secret(`${cluster}-server-tls`, 'ca.crt');
   const tls = { trusted, serverName: `${cluster}-servers.shop.svc` };
-  const options = { nameServers: shop.nameServer(cluster), tls, credentials };
-  mkdirSync(folder, { recursive: true });
-  writeFileSync(join(folder, 'options.json'), JSON.stringify(options));
-  return folder;
+  return await shop.traffic(cluster, { name: 'shop', security: { tls, credentials }, ...plan });
 }
 
-async function readAll(cluster: string, credentials = user): Promise<string[]> {
-  const folder = await clientOf(cluster, credentials);
-  await using reader = nodes.inside([process.execPath, PROGRAM, 'read', folder]);
-  await reader.done(0, SLOW_MS);
-  return linesOf(join(folder, 'stored')).sort();
+/** The events of a new group that reads from the beginning until nothing comes. */
+async function readAll(cluster: string, credentials = user): Promise<readonly Event[]> {
+  const plan = { senders: 0, group: `reader-${readerCount++}` };
+  await using reader = await startClients(cluster, plan, credentials);
+  const count = (): number => reader.history.all('delivered').length;
+  await until(
+    () => count() > 0,
+    () => 'The reader gets nothing',
+    SLOW_MS,
+  );
+  for (let before = 0; before < count(); await sleep(QUIET_MS)) before = count();
+  return reader.history.events;
 }
+
+const deliveriesOf = (events: readonly Event[]) => events.filter((it) => it.type === 'delivered');
 
 async function whole(cluster: string): Promise<void> {
   await shop.converged('rmq', cluster);
@@ -127,13 +139,12 @@ test('a wrong key is in the status, and a corrected Secret needs no restart', as
 });
 
 test('replicas take backups under load, and after a failover only what is new', async () => {
-  const folder = await clientOf('orders');
-  const file = join(folder, 'acknowledged');
-  await using sender = nodes.inside([process.execPath, PROGRAM, 'send', folder]);
+  await using traffic = await startClients('orders', { bodyBytes: 1536, pauseMs: 10 });
   await until(
-    () => (statSync(file, { throwIfNoEntry: false })?.size ?? 0) > 80_000,
-    () => `Too few messages were acknowledged: ${sender.tail()}`,
+    () => traffic.history.all('acknowledged').length > 12_000,
+    () => 'Too few messages were acknowledged',
     SLOW_MS,
+    2000,
   );
   const change = (backup: object) => shop.patch('rmq', 'orders', { spec: { backup } });
   await change({ requestedAt: new Date().toISOString() });
@@ -147,9 +158,14 @@ test('replicas take backups under load, and after a failover only what is new', 
   cutMs = Math.ceil((Date.now() + 1000) / MINUTE_MS) * MINUTE_MS;
   await change({ suspend: false, schedule: '10 * * * * *' });
   await shop.until('rmq', 'orders', ({ status }) => Date.parse(status.backup.lastAt) > cutMs);
-  await sender.stop('SIGTERM', SLOW_MS);
-  acknowledged = new Set(linesOf(file));
-  original = await readAll('orders');
+  await traffic.finish();
+  const read = await readAll('orders');
+  expect(describeViolations(check([...traffic.history.events, ...read]))).toEqual([]);
+  const isKept = ({ place }: EventOf<'delivered'>): boolean => Number(place?.storedMs) <= cutMs;
+  expected = linesOf(deliveriesOf(read).filter(isKept));
+  const cutOff = new Set(deliveriesOf(read).flatMap((it) => (isKept(it) ? [] : it.id)));
+  expect(traffic.history.all('acknowledged').some(({ id }) => cutOff.has(id))).toBe(true);
+  expect(expected.length).toBeGreaterThan(12_000);
 
   const names = (await seaweed.client.listObjects('/', 'mq/orders/log/')) ?? [];
   const parts = names.filter(({ Key }) => Key.includes('/orders-main-0/'));
@@ -185,21 +201,8 @@ test('the new cluster has exactly the messages up to the chosen minute', async (
   await shop.patch('rmq', 'drill', { spec: { restore: { until: cut } } });
   await shop.condition('rmq', 'drill', { type: 'Restored', reason: 'Done' });
   await whole('drill');
-  const restored = await readAll('drill');
-  const expected = original.filter((line) => timeOf(line) <= cutMs);
-  const countAcknowledged = (lines: readonly string[]): number =>
-    new Set(lines.map((line) => line.split(' ')[0] ?? '').filter((id) => acknowledged.has(id)))
-      .size;
-  const before = countAcknowledged(expected);
-  const [had, has] = [new Set(expected), new Set(restored)];
-  const missing = expected.filter((line) => !has.has(line));
-  const extra = restored.filter((line) => !had.has(line));
-  print(
-    `cut at ${cut}: ${before} acknowledged before, ${acknowledged.size - before} after; ` +
-      `${restored.length} restored, ${missing.length} missing, ${extra.length} extra`,
-  );
-  expect(countAcknowledged(original)).toBe(acknowledged.size);
-  expect(before).toBeLessThan(acknowledged.size);
+  const restored = linesOf(deliveriesOf(await readAll('drill')));
+  print(`cut at ${cut}: ${expected.length} messages before it, ${restored.length} restored`);
   expect(restored).toEqual(expected);
   await shop.condition('rmq', 'drill', { type: 'BackedUp', reason: 'Current' });
 });
@@ -214,5 +217,5 @@ test('a replaced volume is filled by the group, and the new administrator reads 
     accessKey: await secret('drill-admin', 'username'),
     secretKey: await secret('drill-admin', 'password'),
   };
-  expect(await readAll('drill', admin)).toEqual(original.filter((line) => timeOf(line) <= cutMs));
+  expect(linesOf(deliveriesOf(await readAll('drill', admin)))).toEqual(expected);
 });

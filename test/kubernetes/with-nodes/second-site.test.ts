@@ -6,14 +6,22 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { API_VERSION, type SiteStatus } from '../../../manifest/mod.ts';
+import { History } from '../../history/history.ts';
 import { Scratch } from '../../processes/scratch.ts';
 import { run } from '../api-server.ts';
 import { type RealNodes, startNodes } from '../real-nodes.ts';
+import { showFigures } from './applications.ts';
 import { Namespace, print } from './namespace.ts';
 import { OrderedLoad } from './ordered-load.ts';
 
 const SWITCHOVERS = Number(process.env['SWITCHOVERS'] ?? 10);
-const PAUSES = ['sent probe', 'sent remoting', 'got remoting', 'sent grpc', 'got grpc'];
+const PAUSES = [
+  ['acknowledged', 'probe'],
+  ['acknowledged', 'remoting'],
+  ['delivered', 'remoting'],
+  ['acknowledged', 'grpc'],
+  ['delivered', 'grpc'],
+] as const;
 const AUTHORITY =
   'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 3650 -subj /CN=orders';
 const ENTITIES = [
@@ -110,9 +118,10 @@ async function switchTo(site: Namespace): Promise<void> {
 
 async function showPauses(what: string, sinceMs: number): Promise<void> {
   await load.flows();
-  print(
-    `${what}, longest pauses in ms: ${PAUSES.map((one) => `${one} ${load.pauseMs(one, sinceMs)}`).join(', ')}`,
+  const pauses = PAUSES.map(
+    ([type, topic]) => `${topic} ${type} ${load.pauseMs(type, topic, sinceMs)}`,
   );
+  print(`${what}, longest pauses in ms: ${pauses.join(', ')}`);
 }
 
 async function processes(): Promise<string[]> {
@@ -163,11 +172,8 @@ test('switchovers restart no pod, and every message arrives in its order', {
 }, async () => {
   const before = await processes();
   for (let count = 0; count < SWITCHOVERS; count++) await switchTo(count % 2 === 0 ? west : east);
-  const { delivered, repeats, passedOver } = load.account;
-  print(
-    `${delivered} delivered, ${repeats} repeats, ${passedOver.length} lost, skipped or out of order`,
-  );
-  expect(passedOver).toEqual([]);
+  expect(await load.judge()).toEqual([]);
+  showFigures('all switchovers', new History(load.events));
   expect(await processes()).toEqual(before);
 });
 
@@ -181,7 +187,7 @@ test('a group that the primary adds and removes follows at the standby', async (
     await site.until('rmq', 'it', async () => (await site.list('rmqbs')).length === 1);
   }
   await settle(east);
-  expect(load.account.passedOver).toEqual([]);
+  expect(await load.judge()).toEqual([]);
 });
 
 test('a promotion loses no more than it has shown, and the former primary takes over again', async () => {
@@ -198,9 +204,7 @@ test('a promotion loses no more than it has shown, and the former primary takes 
   await nodes.node('start', 'node1');
   await settle(west);
   await switchTo(east);
-  const { passedOver } = load.account;
-  print(`${promotion?.loses}: ${passedOver.length} messages`);
-  expect(passedOver.filter((atMs) => atMs < Date.parse(completeUntil) || atMs > deadMs)).toEqual(
-    [],
-  );
+  print(`the promotion has shown: ${promotion?.loses}`);
+  const loss = { askedMs: sinceMs, losesFromMs: Date.parse(completeUntil), atMs: deadMs };
+  expect(await load.judge({ type: 'disturbed', what: 'promotion', ...loss })).toEqual([]);
 });

@@ -4,8 +4,8 @@
  */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { isSearch } from '../../form.ts';
-import type { LedgerReport } from '../ledger.ts';
-import { clusterManifest } from '../manifests.ts';
+import { clusterManifest, entityManifest } from '../manifests.ts';
+import { showOutcome } from '../traffic.ts';
 import { World } from '../world.ts';
 import { converged } from './operations.ts';
 
@@ -13,19 +13,12 @@ const ROLLS = isSearch ? 20 : 1;
 const OUTAGE_MS = isSearch ? 300_000 : 20_000;
 const GROUPS = 2;
 
-const TOPIC = `
-apiVersion: gantrymq.io/v1alpha1
-kind: Topic
-metadata: { name: ledger, namespace: default }
-spec: { clusterRef: { name: it } }
-`;
-
 let world: World;
 
 beforeAll(async () => {
   world = await World.start();
   await world.server.apply(clusterManifest({ groups: GROUPS }));
-  await world.server.apply(TOPIC);
+  await world.server.apply(entityManifest('Topic', 'name: ledger'));
   await world.awaitReady('rocketmqclusters', 'it');
   await world.awaitReady('topics', 'ledger');
 });
@@ -37,15 +30,10 @@ const brokerPods = async (): Promise<string[]> =>
     .filter(({ metadata }) => metadata.name.includes('-broker-'))
     .map(({ metadata }) => metadata.uid);
 
-function print(what: string, { lost, ...report }: LedgerReport): void {
-  console.log(`${what}: ${JSON.stringify({ ...report, lost: lost.length })}`);
-}
-
 test(
   'rolls replace every broker and lose no message',
   async () => {
-    const nameServers = world.nameServer('it');
-    const ledger = await world.ledger({ nameServers, topic: 'ledger' });
+    await using traffic = await world.traffic('ledger');
     for (let roll = 1; roll <= ROLLS; roll++) {
       const before = await brokerPods();
       const annotations = { roll: String(roll) };
@@ -55,10 +43,10 @@ test(
       expect(after).toHaveLength(GROUPS);
       expect(before.filter((uid) => after.includes(uid))).toEqual([]);
     }
-    const report = await ledger.close();
-    print(`${ROLLS} rolls of ${GROUPS} groups`, report);
-    expect(report.lost).toEqual([]);
-    expect(report.acknowledged).toBeGreaterThan(100 * ROLLS);
+    const outcome = await traffic.finish();
+    showOutcome(`${ROLLS} rolls of ${GROUPS} groups`, outcome);
+    expect(outcome.violations).toEqual([]);
+    expect(outcome.acknowledged).toBeGreaterThan(100 * ROLLS);
   },
   ROLLS * 60_000 + 600_000,
 );
@@ -66,13 +54,13 @@ test(
 test(
   'brokers serve on without API server, and what was asked for meanwhile is done after',
   async () => {
-    const ledger = await world.ledger({ nameServers: world.nameServer('it'), topic: 'ledger' });
+    await using traffic = await world.traffic('ledger');
     await world.proxy.down();
     await world.server.apply(clusterManifest({ groups: GROUPS + 1 }));
     await world.mutationsIn(OUTAGE_MS);
-    const report = await ledger.close();
-    print(`${OUTAGE_MS / 1000} s without API server`, report);
-    expect(report).toMatchObject({ lost: [], refused: 0 });
+    const outcome = await traffic.finish();
+    showOutcome(`${OUTAGE_MS / 1000} s without API server`, outcome);
+    expect(outcome).toMatchObject({ violations: [], refused: 0 });
     expect(await brokerPods()).toHaveLength(GROUPS);
     await world.proxy.up();
     if (!world.operator.isRunning) await world.operator.restart();

@@ -4,18 +4,17 @@
  */
 import { findLostKeys } from './compacted-keys.ts';
 import type { Event, EventOf } from './events.ts';
-import { type Debt, History, type Message, placesOf, type Subscription, wants } from './history.ts';
+import {
+  type Debt,
+  type Finding,
+  History,
+  type Message,
+  placesOf,
+  type Subscription,
+  wants,
+} from './history.ts';
 import { findMisplaced, findSkipped } from './listings.ts';
 import { findFallingOffsets, findJumps, findPassedOver } from './queue-order.ts';
-
-export interface Finding {
-  readonly text: string;
-  /** The messages that show it. */
-  readonly messages: readonly Message[];
-  readonly subscription?: Subscription | undefined;
-  /** The answer that is wrong, if it is no message. */
-  readonly answer?: EventOf<'seen' | 'reported'>;
-}
 
 export interface Violation extends Finding {
   readonly rule: Rule;

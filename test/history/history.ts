@@ -30,6 +30,16 @@ export interface Debt {
   readonly delivery: EventOf<'delivered'> | undefined;
 }
 
+/** What a rule of the checker has against a history. */
+export interface Finding {
+  readonly text: string;
+  /** The messages that show it. */
+  readonly messages: readonly Message[];
+  readonly subscription?: Subscription | undefined;
+  /** The answer that is wrong, if it is no message. */
+  readonly answer?: EventOf<'seen' | 'reported'>;
+}
+
 export class History {
   readonly events: readonly Event[];
   readonly messages = new Map<string, Message>();

@@ -1,7 +1,6 @@
 /** The rules of the checker about queues that a reader has read to their ends. */
-import type { Finding } from './checker.ts';
 import type { EventOf, Place } from './events.ts';
-import { type History, type Message, wants } from './history.ts';
+import { type Finding, type History, type Message, wants } from './history.ts';
 
 type Listing = EventOf<'listed'>;
 

@@ -1,7 +1,6 @@
 /** The rules of the checker about the offsets that senders and consumers of a queue are told. */
-import type { Finding } from './checker.ts';
 import type { EventOf, Place } from './events.ts';
-import type { History, Message, Subscription } from './history.ts';
+import type { Finding, History, Message, Subscription } from './history.ts';
 
 type Exact = Place & { readonly offset: number };
 

@@ -10,6 +10,8 @@ export interface Place {
   readonly queueId: number;
   /** Absent if the client is not told. */
   readonly offset?: number | undefined;
+  /** When it was stored there, if a consumer is told. */
+  readonly storedMs?: number | undefined;
 }
 
 /** Written before the request leaves. An application that tries again takes a new id. */

@@ -36,7 +36,7 @@ export interface Campaign {
 export interface Strike {
   readonly trial: Trial;
   /** The longest time without an acknowledgement. */
-  readonly outageMs: Readonly<Record<JavaProducer, number>>;
+  readonly outageMs: Readonly<Record<'default' | 'prompt', number>>;
   readonly elections: number;
   /** From just before the fault until another broker was the master, if one was. */
   readonly replacedMs: number | undefined;

@@ -1,6 +1,5 @@
 /** The rule of the checker about compacted topics. */
-import type { Finding } from './checker.ts';
-import type { History, Message } from './history.ts';
+import type { Finding, History, Message } from './history.ts';
 
 export function* findLostKeys(history: History): Iterable<Finding> {
   for (const { topic, askedMs, ids } of history.all('reread')) {

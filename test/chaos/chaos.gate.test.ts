@@ -3,6 +3,7 @@
  * undone or out of order. `npm run chaos` strikes with every fault again and again.
  */
 import { readdirSync, rmSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, expect, test } from 'vitest';
 import { kill } from '../cluster/faults.ts';
 import { Namespaces } from '../cluster/namespaces.ts';
@@ -22,6 +23,8 @@ const RATE = Number(process.env['GANTRY_RATE'] ?? 400);
 /** All brokers keep their topics, but no messages. */
 const losing: ProcessFault = {
   async strike(target) {
+    // The administrator of the models needs time until one of its topics has a message.
+    await sleep(5000);
     await kill(brokersOf(target));
     for (const { folder } of brokersOf(target)) {
       for (const name of readdirSync(`${folder}/store`)) {
@@ -104,7 +107,8 @@ test.each(byForm({ quick: [], gate: [], search: ['all messages removed'] }))(
   async (name) => {
     const trials = [{ fault: 'broker group killed', stopsService: true }] as const;
     const result = await play({ ...withControllers, name, trials, fault: losing });
-    expect(result).toMatchObject({ violations: { length: some }, undone: some });
+    expect(result.violations).not.toEqual([]);
+    expect(result).toMatchObject({ lost: some, undone: some });
   },
   STRIKE_MS + 300_000,
 );

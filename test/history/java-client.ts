@@ -110,8 +110,9 @@ export class JavaClient implements AsyncDisposable {
     );
   }
 
-  /** Waits until each producer has a message acknowledged that it has sent after this call. */
+  /** Waits until its consumer runs, and each producer has a new message acknowledged. */
   async resumed(withinMs = RESUME_MS): Promise<void> {
+    await this.process.seen(/^started$/m, Math.max(withinMs, RESUME_MS));
     const begin = this.events.length;
     const endMs = performance.now() + withinMs;
     while (performance.now() < endMs && this.process.exit === undefined) {

@@ -102,7 +102,7 @@ test.each((await plan()).map((campaign) => [campaign.name, campaign] as const))(
   STRIKES * STRIKE_MS + 300_000,
 );
 
-test.each(byForm({ quick: [], gate: [], search: ['all messages removed'] }))(
+test.each(byForm({ quick: [], gate: [], release: ['all messages removed'] }))(
   'the checker and the models notice a loss: %s',
   async (name) => {
     const trials = [{ fault: 'broker group killed', stopsService: true }] as const;

@@ -12,11 +12,14 @@ import { AdminModel } from '../../simulation/life/models/admin-model.ts';
 import { LockModel } from '../../simulation/life/models/lock-model.ts';
 import { MessageModel } from '../../simulation/life/models/message-model.ts';
 import { streams } from '../../simulation/life/models/streams.ts';
+import { isSearch } from '../form.ts';
 import type { Counts } from './models.ts';
 
 /** Quiet tenants are checked this often. */
 const AUDIT_PERIOD_MS = 5000;
 const DRAIN_MS = 60_000;
+/** Only the search has the machine to itself. The lives check the exact limit of lost commits. */
+const CLIENT_PAUSE_MS = isSearch ? 0 : 2000;
 
 const { positionals: brokers, values } = parseArgs({
   allowPositionals: true,
@@ -58,6 +61,7 @@ const runtime = nodeRuntime();
 const messages = new MessageModel(complain, streams.plain);
 const delayed = new MessageModel(complain, streams.delayed);
 const timed = new MessageModel(complain, streams.timed);
+for (const model of [messages, delayed, timed]) model.clientPauseMs = CLIENT_PAUSE_MS;
 const admin = new AdminModel(complain);
 const others = [
   delayed,

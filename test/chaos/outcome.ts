@@ -1,6 +1,5 @@
 /** What all clients of a cluster have seen, and what they are promised. */
 import type { ProcessCluster } from '../cluster/process-cluster.ts';
-import { isSearch } from '../form.ts';
 import { check, describeViolations } from '../history/checker.ts';
 import { figuresOf, longestQueuePauseMs } from '../history/figures.ts';
 import type { JavaClient } from '../history/java-client.ts';
@@ -18,11 +17,7 @@ export interface Outcome extends Omit<Findings, 'messages'> {
   readonly consumerPauseMs: number;
 }
 
-/**
- * The 100 ms of commits that may be lost are timed by the client. Only the search runs alone, so
- * that a pause of the client does not lengthen them.
- */
-const ofModels = { lost: 0, skipped: 0, undone: 0, ...(isSearch && { rewound: 0 }) };
+const ofModels = { lost: 0, skipped: 0, undone: 0, rewound: 0 };
 export const promised = { violations: [], ...ofModels };
 
 /** Ends the clients. Prints the servers' logs if a promise is broken. */

@@ -37,6 +37,8 @@ export class MessageModel implements Model {
   hasJournal = true;
   /** True if repeats have no bound, as when a message may also come through another group. */
   mayRepeat = false;
+  /** How long the client may be held up before it notes the time of a commit. */
+  clientPauseMs = 0;
   readonly #complain: Complain;
   readonly #stream: Stream;
   readonly #group: KnownGroup;
@@ -139,7 +141,7 @@ export class MessageModel implements Model {
     const commits = this.#commits;
     const repeatMs = this.#group.isSingle ? REPEAT_WITHOUT_REPLICAS_MS : REPEAT_MS;
     const uncut = commits.filter((one) => !one.mayBeCut);
-    const safe = this.hasJournal ? safeOffsetOf(uncut, repeatMs) : -1;
+    const safe = this.hasJournal ? safeOffsetOf(uncut, repeatMs + this.clientPauseMs) : -1;
     if (offset > this.queue.next) {
       this.#complain(`${this.queue.topic}: the group skips to ${offset}`);
     }

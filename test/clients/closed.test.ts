@@ -5,16 +5,27 @@
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { ProcessCluster } from '../cluster/process-cluster.ts';
+import { ADMIN } from '../cluster/spec.ts';
 import { Driver, LANGUAGES } from '../grpc-clients/driver.ts';
 import { runMqadmin } from '../processes/java.ts';
-import { ADMIN, ClosedServers, FOREIGN_TOPIC, PASSWORD } from './closed-servers.ts';
+import {
+  addApplication,
+  closedSpec,
+  PASSWORD,
+  refusalsOf,
+  remotingProxyOf,
+} from './closed-cluster.ts';
 import { ClientPrograms, type Language } from './programs.ts';
 
-const enforcing = new ClosedServers('127.0.191');
-const permissive = new ClosedServers('127.0.192');
+/** Only the user of this name has a rule for it. */
+const FOREIGN_TOPIC = 'foreign';
+const enforcing = await ProcessCluster.make(closedSpec('enforcing'));
+const permissive = await ProcessCluster.make(closedSpec('permissive'));
+const authorityFile = `${enforcing.folder}/ca.pem`;
 const JAVA_WITH_TLS = [
   '-Xmx256m -Dtls.enable=true -Dtls.test.mode.enable=false -Dtls.client.authServer=true',
-  `-Dtls.client.trustCertPath=${enforcing.authorityFile}`,
+  `-Dtls.client.trustCertPath=${authorityFile}`,
 ].join(' ');
 const WRONG_PASSWORD = /check signature failed|signature is wrong/;
 const NO_RULE = new RegExp(`no permission to access Topic:${FOREIGN_TOPIC}`);
@@ -22,19 +33,19 @@ const NO_RULE = new RegExp(`no permission to access Topic:${FOREIGN_TOPIC}`);
 /** One client in one way. Its user, topic and group have the same name. */
 interface Client {
   readonly name: string;
-  readonly servers: ClosedServers;
+  readonly servers: ProcessCluster;
   sendAndConsume(): Promise<void>;
   /** Rejects with what the client says about a refusal. */
   readonly send: (password: string, topic: string) => Promise<unknown>;
 }
 
-function folderOf(servers: ClosedServers, name: string): string {
+function folderOf(servers: ProcessCluster, name: string): string {
   const folder = `${servers.folder}/clients/${name}`;
   mkdirSync(`${folder}/client/conf`, { recursive: true });
   return folder;
 }
 
-function remoting(name: string, language: Language, servers: ClosedServers, to: string): Client {
+function remoting(name: string, language: Language, servers: ProcessCluster, to: string): Client {
   const programs = (password: string) =>
     new ClientPrograms(to, folderOf(servers, name), {
       ACCESS_KEY: name,
@@ -55,11 +66,10 @@ function remoting(name: string, language: Language, servers: ClosedServers, to: 
 
 function grpc(language: (typeof LANGUAGES)[number]): Client {
   const name = `grpc-${language}`;
-  const { authorityFile, grpcProxy } = enforcing;
   // Python and Node read the first file, and Rust the second. Java and Go trust every server.
   const trust = { GRPC_DEFAULT_SSL_ROOTS_FILE_PATH: authorityFile, SSL_CERT_FILE: authorityFile };
   const start = (password: string) =>
-    new Driver(language, grpcProxy, folderOf(enforcing, name), {
+    new Driver(language, enforcing.server('proxy0').address, folderOf(enforcing, name), {
       timeoutSeconds: 30,
       variables: { ACCESS_KEY: name, SECRET_KEY: password, ...trust },
     });
@@ -88,7 +98,7 @@ function grpc(language: (typeof LANGUAGES)[number]): Client {
 function mqadmin(user: string, password: string, words: string): Promise<string> {
   const folder = folderOf(enforcing, `${user}-${password}`);
   writeFileSync(`${folder}/client/conf/tools.yml`, `accessKey: ${user}\nsecretKey: ${password}\n`);
-  const command = [...words.split(' '), '-n', enforcing.nameServer];
+  const command = [...words.split(' '), '-n', enforcing.nameServers];
   return runMqadmin(command, { folder, env: { PEER_JAVA: JAVA_WITH_TLS } });
 }
 
@@ -107,18 +117,19 @@ const tool: Client = {
 };
 
 const clients: readonly Client[] = [
-  remoting('remoting-java', 'java', enforcing, enforcing.nameServer),
-  remoting('remoting-java-by-proxy', 'java', enforcing, enforcing.remotingProxy),
+  remoting('remoting-java', 'java', enforcing, enforcing.nameServers),
+  remoting('remoting-java-by-proxy', 'java', enforcing, remotingProxyOf(enforcing)),
   ...(['go', 'python', 'node'] as const).map((language) =>
-    remoting(`remoting-${language}-without-tls`, language, permissive, permissive.nameServer),
+    remoting(`remoting-${language}-without-tls`, language, permissive, permissive.nameServers),
   ),
   ...LANGUAGES.map(grpc),
   tool,
 ];
 
 beforeAll(async () => {
-  await Promise.all([enforcing.start('enforcing'), permissive.start('permissive')]);
-  for (const { name, servers } of clients) await servers.addApplication(name);
+  await Promise.all([enforcing.heal(), permissive.heal()]);
+  for (const servers of [enforcing, permissive]) await addApplication(servers, FOREIGN_TOPIC);
+  for (const { name, servers } of clients) await addApplication(servers, name);
 });
 
 afterAll(async () => {
@@ -143,13 +154,13 @@ async function requireRefusal(
 ): Promise<void> {
   const said = await send(password, topic).then(() => undefined, String);
   if (said === undefined) throw new Error('It has sent the message');
-  const logged = () => servers.refusals.filter((line) => line.includes(`"user":"${name}"`));
+  const logged = () => refusalsOf(servers).filter((line) => line.includes(`"user":"${name}"`));
   await vi.waitFor(() => expect([said, ...logged()].join('\n')).toMatch(reason), 10_000);
 }
 
 test('each client sends and consumes, and none of its requests is refused', async () => {
   expect(await failuresOf((client) => client.sendAndConsume())).toEqual([]);
-  expect([...enforcing.refusals, ...permissive.refusals]).toEqual([]);
+  expect([...refusalsOf(enforcing), ...refusalsOf(permissive)]).toEqual([]);
 });
 
 test('each client is refused with a wrong password', async () => {

@@ -8,12 +8,20 @@ import { createServer } from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { makeCertificate, RECONNECT_BEFORE_MS } from '../../runtime/mod.ts';
+import { ProcessCluster } from '../cluster/process-cluster.ts';
+import { ADMIN } from '../cluster/spec.ts';
 import { isAtLeast, isSearch } from '../form.ts';
 import { Driver, LANGUAGES } from '../grpc-clients/driver.ts';
 import { runMqadmin } from '../processes/java.ts';
 import { Running } from '../processes/running.ts';
 import { FakeIssuer } from '../sign-in/issuer.ts';
-import { ADMIN, ClosedServers, PASSWORD } from './closed-servers.ts';
+import {
+  addApplication,
+  closedSpec,
+  PASSWORD,
+  refusalsOf,
+  remotingProxyOf,
+} from './closed-cluster.ts';
 import { MovedClock } from './moved-clock.ts';
 import { ClientPrograms } from './programs.ts';
 
@@ -46,37 +54,42 @@ const ROUND_MS = 2 * MARGIN_MS;
 /** They take more than the second in which servers end what has expired. */
 const SENDS_A_STEP = 60;
 const RECONNECT_MS = 20_000;
-const NET = '127.0.193';
 const GANTRY = `${import.meta.dirname}/../../bin/gantry`;
 const open = new AsyncDisposableStack();
-const servers = open.use(new ClosedServers(NET));
+const servers = open.use(await ProcessCluster.make(closedSpec('permissive')));
+const authorityFile = `${servers.folder}/ca.pem`;
+const proxy = servers.server('proxy0');
+/** The certificate of the servers is valid for it. */
+const issuerHost = servers.server('names0').host.address;
 const clock = new MovedClock(servers.folder);
-const corp = new FakeIssuer(`https://${NET}.1:8443`, 'RS256');
+const corp = new FakeIssuer(`https://${issuerHost}:8443`, 'RS256');
 const kubernetes = new FakeIssuer('https://kubernetes.default.svc.cluster.local', 'RS256');
 
 beforeAll(async () => {
-  const { authorityFile: trustCertPath, folder } = servers;
+  const { folder } = servers;
   const issuers = [
-    { ...corp.entry('corp'), keys: undefined, trustCertPath },
+    { ...corp.entry('corp'), keys: undefined, trustCertPath: authorityFile },
     kubernetes.entry('kubernetes'),
   ];
   writeFileSync(`${folder}/issuers.json`, JSON.stringify(issuers));
-  vi.stubEnv('NODE_OPTIONS', clock.nodeOption);
-  await servers.start('permissive', {
-    tokenIssuersPath: `${folder}/issuers.json`,
+  const settings = [
+    `tokenIssuersPath=${folder}/issuers.json`,
     // For the remoting client of Go.
-    tokensWithoutTls: true,
-    'tls.server.need.client.auth': 'optional',
-    'tls.server.authClient': true,
-    'tls.server.trustCertPath': trustCertPath,
-  });
+    'tokensWithoutTls=true',
+    'tls.server.need.client.auth=optional',
+    'tls.server.authClient=true',
+    `tls.server.trustCertPath=${authorityFile}`,
+  ];
+  for (const server of [servers.server('a0'), proxy]) server.configure(settings);
+  vi.stubEnv('NODE_OPTIONS', clock.nodeOption);
+  await servers.heal();
   vi.unstubAllEnvs();
   const [cert, key] = ['pem', 'key'].map((kind) => readFileSync(`${folder}/server.${kind}`));
   const page = { issuer: corp.address, jwks_uri: `${corp.address}/keys` };
   const site = createServer({ cert, key }, ({ url }, response) => {
     response.end(JSON.stringify(url === '/keys' ? { keys: corp.keys } : page));
   });
-  open.use(site.listen(8443, `${NET}.1`));
+  open.use(site.listen(8443, issuerHost));
 });
 
 afterAll(() => open.disposeAsync());
@@ -107,22 +120,21 @@ async function addUser(name: string, proof: Proof, endMs: number): Promise<Recor
     account: { tokenSubject: `kubernetes:system:serviceaccount:team:${name}` },
     certificate: { certificateSubject: `CN=${name}` },
   };
-  await servers.addApplication(name, { hasPassword: false, ...subjects[proof] });
+  await addApplication(servers, name, { hasPassword: false, ...subjects[proof] });
   const path = writeProof(name, proof, endMs);
-  const java = `-Xmx256m -Dtls.enable=true -Dtls.test.mode.enable=false -Dtls.client.authServer=true -Dtls.client.trustCertPath=${servers.authorityFile}`;
+  const java = `-Xmx256m -Dtls.enable=true -Dtls.test.mode.enable=false -Dtls.client.authServer=true -Dtls.client.trustCertPath=${authorityFile}`;
   const own = `-Dtls.client.certPath=${path} -Dtls.client.keyPath=${path}`;
   const shown =
     proof === 'certificate'
-      ? { CERTIFICATE_FILE: path, SERVER_NAME: `${NET}.3`, PEER_JAVA: `${java} ${own}` }
+      ? { CERTIFICATE_FILE: path, SERVER_NAME: proxy.host.address, PEER_JAVA: `${java} ${own}` }
       : { TOKEN_FILE: path, PEER_JAVA: java };
   return { ACCESS_KEY: name, SECRET_KEY: 'none', ...shown };
 }
 
 async function startDriver(language: (typeof LANGUAGES)[number], name: string, more: object) {
-  const { authorityFile, grpcProxy } = servers;
   const trust = { GRPC_DEFAULT_SSL_ROOTS_FILE_PATH: authorityFile, SSL_CERT_FILE: authorityFile };
   const options = { timeoutSeconds: 30, variables: { ...trust, ...more } };
-  const driver = open.use(new Driver(language, grpcProxy, folderOf(name), options));
+  const driver = open.use(new Driver(language, proxy.address, folderOf(name), options));
   await driver.run('producer', name);
   return () => driver.run('send', name, 'x', 'red', '-', '-');
 }
@@ -135,7 +147,7 @@ async function startSending(
 ): Promise<() => { sent: number; failure: string | undefined }> {
   const language = LANGUAGES.find((one) => library === `grpc-${one}`);
   if (language === undefined) {
-    const address = library === 'proxied-java' ? servers.remotingProxy : servers.nameServer;
+    const address = library === 'proxied-java' ? remotingProxyOf(servers) : servers.nameServers;
     const env = { ...variables, ...(library === 'older-java' && { PEER_LIBRARY: 'older' }) };
     const programs = new ClientPrograms(address, folderOf(name), env);
     const sender = open.use(programs.repeat(library === 'go' ? 'go' : 'java', name));
@@ -173,13 +185,13 @@ async function startProducer([library, proof, use]: Row, lastMs: number) {
 test('mqadmin signs in by certificate', async () => {
   const env = await addUser('tool', 'certificate', Date.now() + 3_600_000);
   writeFileSync(`${folderOf('tool')}/client/conf/tools.yml`, 'accessKey: tool\nsecretKey: none\n');
-  const words = `sendMessage -t tool -p hello -n ${servers.nameServer}`.split(' ');
+  const words = `sendMessage -t tool -p hello -n ${servers.nameServers}`.split(' ');
   expect(await runMqadmin(words, { folder: folderOf('tool'), env })).toContain('SEND_OK');
 });
 
 test('gantry admin creates a user without a password, and signs in as that user', async () => {
   const run = async (words: string, env: Record<string, string>): Promise<string> => {
-    const all = `admin ${words} -n ${servers.nameServer} --tls ${servers.authorityFile}`;
+    const all = `admin ${words} -n ${servers.nameServers} --tls ${authorityFile}`;
     await using command = new Running([GANTRY, ...all.split(' ')], { cwd: servers.folder, env });
     await command.done();
     return command.output;
@@ -197,7 +209,7 @@ test.each(LANGUAGES.filter((one) => isAtLeast('release') || one === 'go'))(
   'a signature of the gRPC client for %s counts in the first time zone',
   async (language) => {
     const name = `zone-${language}`;
-    await servers.addApplication(name);
+    await addApplication(servers, name);
     const variables = { ACCESS_KEY: name, SECRET_KEY: PASSWORD, TZ: 'Pacific/Kiritimati' };
     await expect((await startDriver(language, name, variables))()).resolves.toBeDefined();
   },
@@ -225,7 +237,7 @@ test('no send is refused while tokens and certificates are replaced, and all end
     clock.advance(ROUND_MS);
     await sendOn();
   }
-  expect([...servers.refusals, ...states().filter(({ failure }) => failure)]).toEqual([]);
+  expect([...refusalsOf(servers), ...states().filter(({ failure }) => failure)]).toEqual([]);
   clock.advance(MARGIN_MS);
   await sendOn();
   console.table(states(), ['name', 'sent']);

@@ -246,11 +246,17 @@ function messages(stream: Stream, { waits = false } = {}) {
       elections: () => cluster.elections,
       repeatsMax() {
         if (!waits) return 0;
-        const each = cluster.modeName === 'single' ? REPEATS_A_RESTART : REPEATS_AN_ELECTION;
+        const each = cluster.modeName === 'single' ? repeatsOfRestart(cluster) : REPEATS_AN_ELECTION;
         const ofWrites = stream === streams.delayed ? 0 : repeatsOfFailedWrites(cluster);
         return each * (cluster.elections - 1) + ofWrites;
       },
     });
+}
+
+/** Progress is saved only when its copies are on the disk, which may take two syncs. */
+function repeatsOfRestart({ flushIntervalCommitLog }: Stage['cluster']): number {
+  const meanPauseMs = streams.timed.pauseMs / 2;
+  return REPEATS_A_RESTART + Math.ceil((2 * flushIntervalCommitLog) / meanPauseMs);
 }
 
 /** After a failed write, timers go back to a progress that is up to two syncs old. */

@@ -1,6 +1,4 @@
 import { expect, test } from 'vitest';
-import { loadConfig } from '../../config/mod.ts';
-import { nameServerSchema, startNameServer } from '../../nameserver/mod.ts';
 import { haRuntimeInfo } from '../../protocol/bodies/mod.ts';
 import {
   brokerRequests,
@@ -9,7 +7,8 @@ import {
   type RequestHeader,
 } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
-import { makeDurableFolder, type Runtime, sleep } from '../../runtime/mod.ts';
+import { type Runtime, sleep } from '../../runtime/mod.ts';
+import { nameServerProgram } from '../../simulation/clusters/servers.ts';
 import { simulated } from '../../simulation/mod.ts';
 import { brokerConfig, pullHeader, sendHeader } from '../../test/fakes/broker-world.ts';
 import { COMPACTING, put, readKeys, rollLog, setTopic } from '../../test/stores/compacted-world.ts';
@@ -36,20 +35,15 @@ interface Group {
   readonly bodies: (broker: string) => Promise<string[]>;
 }
 
-/** A name server, and brokers of one group as they are started, on one machine. */
+/** A name server, and one machine for the brokers of a group. */
 function withGroup(body: (group: Group) => Promise<void>): Promise<void> {
-  return simulated(1, async (runtime) => {
-    const host = { name: 'host', address: '127.0.0.1', homeFolder: '/home', environment: {} };
-    makeDurableFolder(runtime.disk, '/home/namesrv');
-    await using nameServer = await startNameServer(
-      runtime,
-      loadConfig(nameServerSchema, { host }).config,
-    );
-    expect(nameServer.address.port).toBe(9876);
+  return simulated(1, async (runtime, simulation) => {
+    const names = simulation.host('names');
+    names.start(nameServerProgram(names));
     const brokers = new Set<Broker>();
     const start = async (name: string, port: number, settings: readonly string[]) => {
       const own = [`listenPort=${port}`, `storePathRootDir=/data/${name}`, ...settings];
-      const config = brokerConfig([...own, 'namesrvAddr=127.0.0.1:9876']);
+      const config = brokerConfig([...own, 'namesrvAddr=names:9876']);
       const broker = await startBroker(runtime, config);
       brokers.add(broker);
       return broker;

@@ -1,6 +1,5 @@
 /** gRPC pulls keep their promises while masters change under load. */
 import { expect, test } from 'vitest';
-import { Admin } from '../../client/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
 import { unmetDemands } from '../../simulation/checks/liveness.ts';
 import { GrpcClient } from '../../simulation/clients/grpc-client.ts';
@@ -15,8 +14,9 @@ import {
 import { SMALL_FILES } from '../../simulation/clusters/servers.ts';
 import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
 import { injectFaults } from '../../simulation/faults/fault-injector.ts';
+import { GroupClient } from '../../simulation/life/group-client.ts';
 import { replay, seeds } from '../../simulation/seeds.ts';
-import { serversOf } from '../../test/cluster/running-cluster.ts';
+import { addressesOf, serversOf } from '../../test/cluster/running-cluster.ts';
 
 const SEEDS = seeds({ quick: 1, gate: 2, search: 50 });
 
@@ -29,11 +29,8 @@ async function startCluster(seed: number): Promise<SimulatedCluster> {
   const { runtime, simulation } = cluster;
   await simulation.settle(cluster.heal());
   await simulation.run(1000);
-  const admin = Admin.start(runtime, { nameServers: 'names0:9876' });
-  const attributes = { 'message.type': 'NORMAL' };
-  await simulation.settle(
-    admin.putTopic({ topic: TOPIC.name, readQueues: 1, writeQueues: 1, attributes }),
-  );
+  const admin = new GroupClient(runtime, () => addressesOf(cluster, 'broker'));
+  await simulation.settle(admin.createTopic(TOPIC.name, '+message.type=NORMAL'));
   await simulation.run(1000);
   return cluster;
 }

@@ -246,7 +246,8 @@ function messages(stream: Stream, { waits = false } = {}) {
       elections: () => cluster.elections,
       repeatsMax() {
         if (!waits) return 0;
-        const each = cluster.modeName === 'single' ? repeatsOfRestart(cluster) : REPEATS_AN_ELECTION;
+        const each =
+          cluster.modeName === 'single' ? repeatsOfRestart(cluster) : REPEATS_AN_ELECTION;
         const ofWrites = stream === streams.delayed ? 0 : repeatsOfFailedWrites(cluster);
         return each * (cluster.elections - 1) + ofWrites;
       },

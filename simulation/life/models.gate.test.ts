@@ -1,11 +1,11 @@
 /** The models reach the states that they are made for, and can fail. */
 import { afterEach, expect, test, vi } from 'vitest';
 import { KeyFile, PasswordKeys, ReplicaGate } from '../../broker/mod.ts';
-import { Epochs } from '../../broker/replication/epochs.ts';
 import { Producer } from '../../client/mod.ts';
 import { journalRecord } from '../../protocol/bodies/mod.ts';
 import { MessageStore } from '../../store/mod.ts';
 import { replace } from '../../test/planted-defects.ts';
+import { Cluster } from './cluster.ts';
 import { Visit } from './faults/visit.ts';
 import { GroupChecker } from './group-checker.ts';
 import { GroupClient } from './group-client.ts';
@@ -121,7 +121,11 @@ test('the history of applications shows a producer that shortens delays', async 
 test('the check fails if the logs of a group differ', async () => {
   let count = 0;
   using _ = replace(GroupChecker.prototype, 'requireSameLog', (requireSameLog) => () => {
-    using _epochs = replace(Epochs.prototype, 'at', () => () => ({ epoch: count++, start: 0 }));
+    using _epochs = replace(Cluster.prototype, 'brokerOn', (brokerOn) => (host) => {
+      const broker = brokerOn(host);
+      if (broker) broker.replication.epochs.at = () => ({ epoch: count++, start: 0 });
+      return broker;
+    });
     requireSameLog();
   });
   const { violation } = await liveWholeLife(1, ['hand-over'], { features: [] });

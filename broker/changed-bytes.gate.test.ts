@@ -43,14 +43,15 @@ async function elected(cluster: Cluster): Promise<Group> {
 }
 
 async function configured(seed: number): Promise<Group> {
-  const { brokers, master, other, simulation, slave } = new ActingPair(seed, { both: settings });
+  const pair = new ActingPair(seed, { both: settings });
+  const { master, other, simulation, slave } = pair;
   other.kill();
   await simulation.run(5000);
   const bringBack = (host: Host): Promise<void> => {
     host.restart();
     return simulation.run(1000);
   };
-  const brokerOn = (host: Host) => brokers.get(host);
+  const brokerOn = (host: Host) => pair.brokerOn(host);
   return { simulation, master, brokers: [master, slave], brokerOn, bringBack };
 }
 

@@ -2,14 +2,16 @@
  * Changes every live option by request while a broker runs, and checks what a client sees before
  * and after. The table is complete: the test fails if a live option is missing in it.
  */
+
 import { describe, expect, test } from 'vitest';
 import { brokerRequests, nameServerRequests, PROPERTY, TIMER_TOPIC } from '../protocol/mod.ts';
 import { dispatcher, RemotingServer, signing } from '../remoting/mod.ts';
 import { type Runtime, sleep } from '../runtime/mod.ts';
 import { Simulation } from '../simulation/mod.ts';
 import type { StoreOptions } from '../store/mod.ts';
+import { WITH_USERS } from '../test/cluster/layout.ts';
+import { ADMIN } from '../test/cluster/spec.ts';
 import { BROKER_AT, brokerConfig, pullHeader, sendHeader } from '../test/fakes/broker-world.ts';
-import { ADMIN, CLOSED } from '../test/fakes/closed-cluster.ts';
 import { CheckedProducer } from '../test/fakes/transaction-requests.ts';
 import { lightExperiments } from '../test/live-options/light-experiments.ts';
 import { type Experiment, OptionWorld as World } from '../test/live-options/option-world.ts';
@@ -321,7 +323,7 @@ const experiments: Readonly<Record<string, Experiment>> = {
   ),
   diskSharesEnable: {
     ...cleaning(
-      [...CLOSED, 'diskSpaceCleanForciblyRatio=30', 'cleanFileForciblyEnable=true'],
+      [...WITH_USERS, 'diskSpaceCleanForciblyRatio=30', 'cleanFileForciblyEnable=true'],
       'false',
     ),
     user: ADMIN,

@@ -1,8 +1,11 @@
 /** What is in the log reaches every replica, so a bug that it triggers must not end any of them. */
+
 import { expect, test } from 'vitest';
 import { brokerRequests, PROPERTY, PropertyList, type RequestHeader } from '../protocol/mod.ts';
+import { ADMIN } from '../test/cluster/spec.ts';
 import { pullHeader, sendHeader } from '../test/fakes/broker-world.ts';
-import { ADMIN, ClosedCluster } from '../test/fakes/closed-cluster.ts';
+import type { ClosedCluster } from '../test/fakes/closed-cluster.ts';
+import { withClosedCluster } from '../test/fakes/closed-cluster.ts';
 import { PLANTED, plantBug } from '../test/fakes/planted-bug.ts';
 import { SubscriptionGroups } from './clients/subscription-groups.ts';
 import { Topics } from './topics/topics.ts';
@@ -71,7 +74,7 @@ function withGroup(body: (group: Group) => Promise<void>): Promise<void> {
     'transactionTimeOut=1000',
     'transactionCheckMax=100',
   ];
-  return ClosedCluster.run({ brokers }, (cluster) => body(new Group(cluster)));
+  return withClosedCluster({ brokers }, (cluster) => body(new Group(cluster)));
 }
 
 const inTopic = () => plantBug(Topics.prototype, 'forDelivery', (name) => name === 'bad');

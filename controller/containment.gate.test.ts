@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { ADMIN, ClosedCluster } from '../test/fakes/closed-cluster.ts';
+import { ADMIN } from '../test/cluster/spec.ts';
+import { withClosedCluster } from '../test/fakes/closed-cluster.ts';
 import { plantBug } from '../test/fakes/planted-bug.ts';
 import { BrokerGroups } from './broker-groups.ts';
 import { Elections } from './elections.ts';
@@ -9,15 +10,15 @@ import { RaftMembership } from './raft-membership.ts';
 import { StalledMasters } from './stalled-masters.ts';
 
 test('a command with a bug ends no controller, and the election is tried again', () =>
-  ClosedCluster.run({ controllerCount: 3 }, async (cluster) => {
+  withClosedCluster({ controllerCount: 3 }, async (cluster) => {
     const survivors = new Set<string>();
-    for (const host of cluster.hosts) host.onContained = () => void survivors.add(host.name);
+    for (const { host } of cluster.servers) host.onContained = () => void survivors.add(host.name);
     {
       using _bug = plantBug(BrokerGroups.prototype, 'apply');
       cluster.masterHost.kill();
       await cluster.sleep(8000);
     }
-    expect([...survivors].sort()).toEqual(['controller', 'second', 'third']);
+    expect([...survivors].sort()).toEqual(['controller0', 'controller1', 'controller2']);
     await cluster.sleep(8000);
     expect(await cluster.send(ADMIN, 'orders')).toMatchObject({ code: 0 });
   }));
@@ -36,10 +37,10 @@ const METHODS = [
 );
 
 test('a bug in any method ends no controller while a master is lost, and leaves no group stuck', () =>
-  ClosedCluster.run({ controllerCount: 3 }, async (cluster) => {
+  withClosedCluster({ controllerCount: 3 }, async (cluster) => {
     const met = new Set<string>();
     for (const { title, prototype, method } of METHODS) {
-      for (const host of cluster.hosts) host.onContained = () => void met.add(title);
+      for (const { host } of cluster.servers) host.onContained = () => void met.add(title);
       const { masterHost } = cluster;
       {
         using _bug = plantBug(prototype, method as never);

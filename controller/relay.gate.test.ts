@@ -8,7 +8,8 @@ import {
 import { RemotingClient, signing } from '../remoting/mod.ts';
 import { controllerProgram } from '../simulation/clusters/servers.ts';
 import { type Host, Simulation } from '../simulation/mod.ts';
-import { ADMIN, ClosedCluster, ENFORCED_TLS, SERVERS } from '../test/fakes/closed-cluster.ts';
+import { ADMIN, SERVERS } from '../test/cluster/spec.ts';
+import { ENFORCED_TLS, withClosedCluster } from '../test/fakes/closed-cluster.ts';
 
 const USER = `innerClientAuthenticationCredentials=${JSON.stringify(SERVERS)}`;
 
@@ -51,9 +52,9 @@ test('a request that has waited in a frozen controller is not passed on', async 
 });
 
 test('with TLS and users, a broker that does not reach the leader is elected', () =>
-  ClosedCluster.run({ all: ENFORCED_TLS, controllerCount: 3 }, async (cluster) => {
+  withClosedCluster({ all: ENFORCED_TLS, controllerCount: 3 }, async (cluster) => {
     const { code } = controllerRequests.CONTROLLER_GET_METADATA_INFO;
-    const { fields } = await cluster.call(ADMIN, { code }, 'controller:9878');
+    const { fields } = await cluster.call(ADMIN, { code }, 'controller0:9878');
     for (const { name } of cluster.brokerHosts) {
       cluster.simulation.network.partition(name, fields['controllerLeaderId'] ?? '');
     }

@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
 import { connect } from '../admin/mod.ts';
+import { NAME_SERVER } from '../simulation/clusters/specs.ts';
+import { ADMIN } from '../test/cluster/spec.ts';
 import { withAdminWorld } from '../test/fakes/admin-world.ts';
-import { ADMIN, ClosedCluster, NAME_SERVER } from '../test/fakes/closed-cluster.ts';
+import { withClosedCluster } from '../test/fakes/closed-cluster.ts';
 import { groupsOf } from './report.ts';
 import { hasOtherQueues, surveyRunning } from './running.ts';
 import { Survey } from './survey.ts';
@@ -51,7 +53,7 @@ test.each([
 });
 
 test('a secured group is not blocked because it hides the user of its servers', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     const survey = new Survey();
     const host = { name: 'm', address: '127.0.0.1', homeFolder: '/data', environment: {} };
     await using connection = connect(cluster.runtimeOf(ADMIN), { nameServers: [NAME_SERVER] });

@@ -3,18 +3,18 @@ import { WireWriter } from '../protocol/mod.ts';
 import {
   codeOf,
   message,
-  ProxiedCluster,
   RECEIVE,
   receive,
   send,
   TOPIC,
+  withProxiedCluster,
 } from '../simulation/clusters/proxied-cluster.ts';
 import { type CallName, calls } from './api/calls.ts';
 import { RESOLUTION } from './api/messages.ts';
 import type { MessageCodec } from './api/protobuf.ts';
 
 test('gRPC works on the remoting port too, and needs a client id', () =>
-  ProxiedCluster.run({}, async (cluster) => {
+  withProxiedCluster({}, async (cluster) => {
     expect(codeOf(await send(await cluster.connect('one', 0, 8080), message('a')))).toBe('OK');
     expect(codeOf(await send(await cluster.connect(''), message('a')))).toBe('CLIENT_ID_REQUIRED');
   }));
@@ -26,7 +26,7 @@ test.each([
 ])(
   'accessLog=%s logs %d of 1 good calls and %d of 30 bad ones; all are counted',
   (mode, good, bad) =>
-    ProxiedCluster.run({ proxySettings: [`accessLog=${mode}`] }, async (cluster, client) => {
+    withProxiedCluster({ proxySettings: [`accessLog=${mode}`] }, async (cluster, client) => {
       await send(client, message('a'));
       await Promise.all(
         Array.from({ length: 30 }, () => client.call('SendMessage', Buffer.from('{"json":1}'))),
@@ -44,7 +44,7 @@ test.each([
 );
 
 test('a client that ends its telemetry stream still gets its settings', () =>
-  ProxiedCluster.run({}, async (_, client) => {
+  withProxiedCluster({}, async (_, client) => {
     const stream = client.open('Telemetry', {
       settings: { subscription: { group: RECEIVE.group } },
     });
@@ -53,7 +53,7 @@ test('a client that ends its telemetry stream still gets its settings', () =>
   }));
 
 test('an empty receive waits its whole time', () =>
-  ProxiedCluster.run({}, async ({ simulation }, client) => {
+  withProxiedCluster({}, async ({ simulation }, client) => {
     const startMs = simulation.nowMs;
     await client.open('ReceiveMessage', { ...RECEIVE, longPollingTimeout: 6000 }).ended;
     expect(simulation.nowMs - startMs).toBeGreaterThanOrEqual(6000);
@@ -64,14 +64,14 @@ test.each([
   [1, 'invisibleTime is too small'],
   [1e10, 'invisibleTime is too large'],
 ])('an invisible time of %d ms is refused with the words "%s"', (invisibleDuration, words) =>
-  ProxiedCluster.run({}, async (_, client) => {
+  withProxiedCluster({}, async (_, client) => {
     const { status } = await client.call('ReceiveMessage', { ...RECEIVE, invisibleDuration });
     expect(status.message).toContain(words);
   }),
 );
 
 test('a stopping proxy finishes sends, and ends long polls and streams', () =>
-  ProxiedCluster.run({}, async (cluster, client) => {
+  withProxiedCluster({}, async (cluster, client) => {
     const poll = client.open('ReceiveMessage', {
       ...RECEIVE,
       filterExpression: { expression: 'none' },
@@ -84,7 +84,7 @@ test('a stopping proxy finishes sends, and ends long polls and streams', () =>
     const slow = send(client, message('b'));
     await cluster.sleep(100);
     const startMs = cluster.simulation.nowMs;
-    await cluster.proxies[0]?.close();
+    await cluster.proxy.close();
     expect(cluster.simulation.nowMs - startMs).toBeLessThan(4000);
     expect([await slow, ...(await poll.ended), ...(await stream.ended)].map(codeOf)).toEqual([
       'OK',
@@ -95,7 +95,7 @@ test('a stopping proxy finishes sends, and ends long polls and streams', () =>
   }));
 
 test('a stopping proxy waits until a slow client has read its messages', () =>
-  ProxiedCluster.run(
+  withProxiedCluster(
     { brokerSettings: ['mappedFileSizeCommitLog=8388608', 'maxMessageSize=4194304'] },
     async (cluster, client) => {
       const slow = await cluster.connect('slow');
@@ -106,28 +106,28 @@ test('a stopping proxy waits until a slow client has read its messages', () =>
       await cluster.sleep(100);
       const startMs = cluster.simulation.nowMs;
       cluster.runtime.clock.after(8000, () => slow.setReading(true));
-      await cluster.proxies[0]?.close();
+      await cluster.proxy.close();
       expect(cluster.simulation.nowMs - startMs).toBeGreaterThanOrEqual(8000);
       expect(await received).toHaveLength(1);
     },
   ));
 
 test('a proxy is ready once it has reached a name server', () =>
-  ProxiedCluster.run({}, async (cluster) => {
-    cluster.nameServer.kill();
-    cluster.proxyHosts[0]?.kill();
-    cluster.proxyHosts[0]?.restart();
+  withProxiedCluster({}, async (cluster) => {
+    cluster.server('names0').kill();
+    cluster.server('proxy0').kill();
+    cluster.server('proxy0').restart();
     await cluster.sleep(2000);
-    expect(cluster.proxies[0]?.ready()).toBe(false);
-    cluster.nameServer.restart();
+    expect(cluster.proxy.ready()).toBe(false);
+    cluster.server('names0').restart();
     await cluster.sleep(2000);
-    expect(cluster.proxies[0]?.ready()).toBe(true);
+    expect(cluster.proxy.ready()).toBe(true);
   }));
 
 test.each([1, 2, 3])(
   'every damaged request, and every request of another call, gets a status (seed %d)',
   (seed) =>
-    ProxiedCluster.run({ seed }, async (cluster, client) => {
+    withProxiedCluster({ seed }, async (cluster, client) => {
       const { prng } = cluster.simulation;
       const deliveryTimestamp = cluster.runtime.clock.wallMs() + 9000;
       const messages = [

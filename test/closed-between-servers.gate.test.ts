@@ -1,4 +1,5 @@
 /** A cluster that has the servers' user, but no authentication. */
+
 import { expect, test } from 'vitest';
 import {
   brokerRequests,
@@ -10,17 +11,14 @@ import {
   responseCodes,
   roleCredentials,
 } from '../protocol/mod.ts';
-import {
-  ADMIN,
-  ClosedCluster,
-  NAME_SERVER,
-  REPLICA_HANDSHAKE,
-  SERVERS,
-} from './fakes/closed-cluster.ts';
+import { NAME_SERVER } from '../simulation/clusters/specs.ts';
+import { ADMIN, SERVERS } from './cluster/spec.ts';
+import type { ClosedCluster } from './fakes/closed-cluster.ts';
+import { REPLICA_HANDSHAKE, withClosedCluster } from './fakes/closed-cluster.ts';
 
 const { NO_PERMISSION, SUCCESS } = responseCodes;
 const OPEN = ['authenticationEnabled=false', 'authorizationEnabled=false'];
-const CONTROLLER = 'controller:9878';
+const CONTROLLER = 'controller0:9878';
 const ofNames = nameServerRequests;
 const ofControllers = controllerRequests;
 
@@ -67,7 +65,7 @@ async function givesLog(cluster: ClosedCluster): Promise<boolean> {
 }
 
 test('without users, only servers act as servers, and clients need no keys', () =>
-  ClosedCluster.run({ all: OPEN }, async (cluster) => {
+  withClosedCluster({ all: OPEN }, async (cluster) => {
     const voters = await cluster.addDledgerGroup(OPEN);
     expect(voters.filter(({ role }) => role.isMaster)).toHaveLength(1);
     await cluster.users.createUser(cluster.master, 'made', { password: 'p', userType: 'Super' });
@@ -104,7 +102,7 @@ test('without users, only servers act as servers, and clients need no keys', () 
   }));
 
 test('a broker does not follow a notice that no server has signed', () =>
-  ClosedCluster.run({ all: OPEN }, async (cluster) => {
+  withClosedCluster({ all: OPEN }, async (cluster) => {
     const { masterHost } = cluster;
     const fields = {
       masterAddress: 'clients:10911',
@@ -116,16 +114,16 @@ test('a broker does not follow a notice that no server has signed', () =>
     const notice = { code: brokerRequests.NOTIFY_BROKER_ROLE_CHANGED.code, fields, body };
     const isMasterAfter = async (who?: Credentials) => {
       await cluster.call(who, notice);
-      return cluster.brokers.get(masterHost)?.role.isMaster;
+      return cluster.brokerOn(masterHost)?.role.isMaster;
     };
     expect(await isMasterAfter()).toBe(true);
     expect(await isMasterAfter(SERVERS)).toBe(false);
   }));
 
 test('accessLogOnly admits servers that do not sign yet, and a stranger cannot turn it on', () =>
-  ClosedCluster.run({ all: [...OPEN, 'accessLogOnly=true'] }, async (cluster) => {
+  withClosedCluster({ all: [...OPEN, 'accessLogOnly=true'] }, async (cluster) => {
     const unsigned = ['brokerName=old', 'innerClientAuthenticationCredentials='];
-    await cluster.addGroup('old', [...OPEN, ...unsigned]);
+    await cluster.startGroup('old', [...OPEN, ...unsigned]);
     const { code } = ofNames.GET_BROKER_CLUSTER_INFO;
     expect((await cluster.call(undefined, { code }, NAME_SERVER)).body.toString()).toContain('old');
     expect(await givesLog(cluster)).toBe(true);

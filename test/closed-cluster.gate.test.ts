@@ -15,14 +15,13 @@ import {
 } from '../protocol/mod.ts';
 import { ack, codeOf, message, receive, send } from '../simulation/clusters/proxied-cluster.ts';
 import { STORE } from '../simulation/clusters/servers.ts';
+import { NAME_SERVER } from '../simulation/clusters/specs.ts';
+import { ADMIN, SERVERS } from './cluster/spec.ts';
 import {
-  ADMIN,
-  ClosedCluster,
   ENCRYPTED_PASSWORD,
   ENFORCED_TLS,
-  NAME_SERVER,
   REPLICA_HANDSHAKE,
-  SERVERS,
+  withClosedCluster,
 } from './fakes/closed-cluster.ts';
 
 const { SUCCESS, NO_PERMISSION } = responseCodes;
@@ -45,7 +44,7 @@ describe('a closed cluster', () => {
     ['without TLS', []],
     ['with enforced TLS', ENFORCED_TLS],
   ])('%s serves its users directly and through a proxy, also after a failover', (_name, all) =>
-    ClosedCluster.run({ all, controllerCount: 3 }, async (cluster) => {
+    withClosedCluster({ all, controllerCount: 3 }, async (cluster) => {
       await using admin = Admin.start(cluster.runtimeOf(ADMIN), { nameServers: NAME_SERVER });
       await admin.putTopic({ topic: 'orders' });
       const shop = await cluster.addUser('shop', 'Allow Pub Topic:orders');
@@ -66,13 +65,13 @@ describe('a closed cluster', () => {
         onMessage: ({ body }) => void received.push(body.toString()),
       });
       await cluster.sleep(3000);
-      for (const nameServers of [NAME_SERVER, 'proxy:8080']) {
+      for (const nameServers of [NAME_SERVER, 'proxy0:8080']) {
         await using producer = Producer.start(runtime, { nameServers, credentials: shop });
         await producer.send({ topic: 'orders', body: nameServers });
       }
       expect(codeOf(await send(await cluster.grpcClient(shop), message('gRPC')))).toBe('OK');
       await cluster.sleep(3000);
-      expect(received.toSorted()).toEqual(['gRPC', NAME_SERVER, 'proxy:8080']);
+      expect(received.toSorted()).toEqual(['gRPC', NAME_SERVER, 'proxy0:8080']);
       expect((await cluster.send(billing, 'orders')).remark).toContain(
         'no permission to access Topic:orders',
       );
@@ -80,7 +79,7 @@ describe('a closed cluster', () => {
   );
 
   test('with enforced TLS checks clients on the group port of each broker', () =>
-    ClosedCluster.run({ all: ENFORCED_TLS }, async (cluster) => {
+    withClosedCluster({ all: ENFORCED_TLS }, async (cluster) => {
       for (const { name } of cluster.brokerHosts) {
         expect((await cluster.send(ADMIN, 'orders', `${name}:10921`)).code).toBe(SUCCESS);
         expect((await cluster.send(undefined, 'orders', `${name}:10921`)).code).toBe(NO_PERMISSION);
@@ -88,13 +87,13 @@ describe('a closed cluster', () => {
     }));
 
   test('keeps its users when all brokers lose power, or lose the file of users', () =>
-    ClosedCluster.run({ brokers: ['flushDiskType=SYNC_FLUSH'] }, async (cluster) => {
+    withClosedCluster({ brokers: ['flushDiskType=SYNC_FLUSH'] }, async (cluster) => {
       const shop = await cluster.addUser('shop', 'Allow Pub Topic:orders');
       const gone = await cluster.addUser('gone', 'Allow Pub Topic:orders');
       await cluster.users.deleteUser(cluster.master, 'gone');
       for (const losesFile of [false, true]) {
         for (const host of cluster.brokerHosts) {
-          if (losesFile) await cluster.brokers.get(host)?.close();
+          if (losesFile) await cluster.brokerOn(host)?.close();
           host.crash();
         }
         for (const host of cluster.brokerHosts) {
@@ -115,7 +114,7 @@ describe('a closed cluster', () => {
     }));
 
   test('accepts two passwords while one is changed, and none of a disabled user', () =>
-    ClosedCluster.run({}, async (cluster) => {
+    withClosedCluster({}, async (cluster) => {
       const former = await cluster.addUser('shop', 'Allow Pub Topic:*');
       const next = { ...former, secretKey: 'next' };
       const codesAfter = async (settings: object): Promise<number[]> => {
@@ -126,7 +125,7 @@ describe('a closed cluster', () => {
             [former, next].map(async (who) => (await cluster.send(who, 'a', address)).code),
           );
         const direct = await codes(cluster.master);
-        expect(await codes('proxy:8080')).toEqual(direct);
+        expect(await codes('proxy0:8080')).toEqual(direct);
         return direct;
       };
       expect(await codesAfter({})).toEqual([SUCCESS, NO_PERMISSION]);
@@ -139,7 +138,7 @@ describe('a closed cluster', () => {
     }));
 
   test('gives a password only to the servers, and logs none', () =>
-    ClosedCluster.run({}, async (cluster) => {
+    withClosedCluster({}, async (cluster) => {
       const reader = await cluster.addUser('reader', 'Allow All *');
       const get = { code: AUTH_GET_USER.code, fields: { username: 'reader' } };
       const bodyOf = async (who: typeof ADMIN, request: typeof get | { code: number }) =>
@@ -150,10 +149,10 @@ describe('a closed cluster', () => {
         await bodyOf(SERVERS, { code: AUTH_LIST_USER.code }),
       ];
       shown.push(await bodyOf(ADMIN, { code: brokerRequests.GET_BROKER_CONFIG.code }));
-      const end = cluster.brokers.get(cluster.masterHost)?.store.writtenEnd ?? 0;
-      const store = cluster.brokers.get(cluster.masterHost)?.store;
+      const end = cluster.masterBroker.store.writtenEnd;
+      const store = cluster.masterBroker.store;
       const offsets = Array.from({ length: end }, (_, at) => at).filter((at) =>
-        store?.findRecord(at),
+        store.findRecord(at),
       );
       expect(offsets.length).toBeGreaterThan(1);
       for (const offset of offsets) {
@@ -174,7 +173,7 @@ describe('a closed cluster', () => {
     }));
 
   test('lets only a Super user manage Super users', () =>
-    ClosedCluster.run({}, async (cluster) => {
+    withClosedCluster({}, async (cluster) => {
       const manager = await cluster.addUser('manager', 'Allow All Cluster:*');
       const change = async (code: number, username: string, settings: object) => {
         const body = Buffer.from(JSON.stringify(settings));
@@ -190,7 +189,7 @@ describe('a closed cluster', () => {
     }));
 
   test('does not let a user reach the messages of others by their offsets', () =>
-    ClosedCluster.run({}, async (cluster) => {
+    withClosedCluster({}, async (cluster) => {
       const user = await cluster.addUser('user', 'Allow All Topic:own', 'Allow Sub Group:billing');
       await cluster.call(ADMIN, {
         code: 200,
@@ -209,22 +208,22 @@ describe('a closed cluster', () => {
         const answers = [
           cluster.call(user, view),
           cluster.call(user, back),
-          cluster.call(user, back, 'proxy:8080'),
+          cluster.call(user, back, 'proxy0:8080'),
         ];
         expect((await Promise.all(answers)).map((one) => one.code)).toEqual([code, code, code]);
       }
     }));
 
   test('does not take a body that looks like a record for one, confirmed or not', () =>
-    ClosedCluster.run({}, async (cluster) => {
+    withClosedCluster({}, async (cluster) => {
       const user = await cluster.addUser('user', 'Allow All Topic:own');
       await cluster.send(user, 'own');
-      const store = cluster.brokers.get(cluster.masterHost)?.store;
+      const store = cluster.masterBroker.store;
       for (const isConfirmed of [true, false]) {
-        if (!isConfirmed) store?.confirmBy(() => 0);
+        if (!isConfirmed) store.confirmBy(() => 0);
         const real = Number(offsetOf(await cluster.send(user, 'own')));
-        const body = Buffer.from(store?.findRecord(real) ?? '');
-        const forged = (store?.writtenEnd ?? 0) + body.indexOf('for own');
+        const body = Buffer.from(store.findRecord(real) ?? '');
+        const forged = store.writtenEnd + body.indexOf('for own');
         body.writeBigInt64BE(BigInt(forged), RECORD.logOffset);
         await cluster.call(user, { code: 310, fields: { ...SEND, b: 'own' }, body });
         const codeAt = async (who: typeof ADMIN, offset: number) =>
@@ -236,12 +235,12 @@ describe('a closed cluster', () => {
           NO_PERMISSION,
           SUCCESS,
         ]);
-        expect((store?.confirmOffset ?? 0) > real).toBe(isConfirmed);
+        expect(store.confirmOffset > real).toBe(isConfirmed);
       }
     }));
 
   test('lets nobody find or recall the messages of another topic by their keys', () =>
-    ClosedCluster.run({}, async (cluster) => {
+    withClosedCluster({}, async (cluster) => {
       // The two names have the same hash.
       const user = await cluster.addUser('user', 'Allow All Topic:Aa');
       const due = `TIMER_DELIVER_MS\u0001${cluster.plain.clock.wallMs() + 5000}\u0002`;
@@ -259,10 +258,10 @@ describe('a closed cluster', () => {
     }));
 
   test('serves a user through the proxy after a broker group is added, until it is deleted', () =>
-    ClosedCluster.run({}, async (cluster) => {
+    withClosedCluster({}, async (cluster) => {
       const shop = await cluster.addUser('shop', 'Allow Pub Topic:orders');
       await cluster.send(shop, 'orders');
-      await cluster.addGroup('added');
+      await cluster.startGroup('added');
       expect(codeOf(await send(await cluster.grpcClient(shop), message('gRPC')))).toBe('OK');
       await cluster.users.deleteUser(cluster.master, 'shop');
       await cluster.sleep(11_000);
@@ -271,7 +270,7 @@ describe('a closed cluster', () => {
     }));
 
   test('lets only a producer of its topic end a transaction, also by the topic of checks', () =>
-    ClosedCluster.run({}, async (cluster) => {
+    withClosedCluster({}, async (cluster) => {
       const shop = await cluster.addUser('shop', 'Allow Pub Topic:orders');
       const other = await cluster.addUser('other', 'Allow Pub Topic:bills');
       await cluster.send(shop, 'orders');
@@ -301,7 +300,7 @@ describe('a closed cluster', () => {
     }));
 
   test('stores a message in the topic that it has checked', () =>
-    ClosedCluster.run({}, async (cluster) => {
+    withClosedCluster({}, async (cluster) => {
       const user = await cluster.addUser('user', 'Allow Pub Topic:own');
       await cluster.send(ADMIN, 'own');
       await cluster.send(ADMIN, 'secret');
@@ -312,14 +311,14 @@ describe('a closed cluster', () => {
       odd.writeInt16BE(1, at - 2);
       for (const length of [0, 4, 25]) odd.writeInt32BE(odd.readInt32BE(length) - 2, length);
       await cluster.answerTo(10_911, odd);
-      const store = cluster.brokers.get(cluster.masterHost)?.store;
-      expect(['own', 'secret'].map((topic) => store?.topic(topic).queue(0).nextOffset)).toEqual([
+      const store = cluster.masterBroker.store;
+      expect(['own', 'secret'].map((topic) => store.topic(topic).queue(0).nextOffset)).toEqual([
         2, 1,
       ]);
     }));
 
   test('logs only some of many refusals, and says how many it left out', () =>
-    ClosedCluster.run({}, async (cluster) => {
+    withClosedCluster({}, async (cluster) => {
       await Promise.all(Array.from({ length: 100 }, () => cluster.send(undefined, 'orders')));
       await cluster.sleep(1000);
       await cluster.send(undefined, 'orders');
@@ -329,9 +328,9 @@ describe('a closed cluster', () => {
     }));
 
   test('with accessLogOnly serves everybody and logs whom it would refuse, but lets no stranger change or read a user', () =>
-    ClosedCluster.run({ all: ['accessLogOnly=true'] }, async (cluster) => {
+    withClosedCluster({ all: ['accessLogOnly=true'] }, async (cluster) => {
       expect((await cluster.send(undefined, 'orders')).code).toBe(SUCCESS);
-      expect((await cluster.send(undefined, 'orders', 'proxy:8080')).code).toBe(SUCCESS);
+      expect((await cluster.send(undefined, 'orders', 'proxy0:8080')).code).toBe(SUCCESS);
       expect(JSON.stringify(cluster.simulation.history.lines)).toContain('Would refuse a request');
       const body = Buffer.from('{"otherPassword":"mine"}');
       const change = { code: 3002, fields: { username: 'admin' }, body };
@@ -354,7 +353,7 @@ describe('the identities of the servers', () => {
     [{ code: PREPARE_REPLICA.code }, undefined, 'shared broker'],
     [
       { code: controllerRequests.CONTROLLER_RAFT_MESSAGE.code },
-      'controller:9878',
+      'controller0:9878',
       'shared controller',
     ],
     [
@@ -368,7 +367,7 @@ describe('the identities of the servers', () => {
       'admin shared broker controller nameserver operator',
     ],
   ])('%j at %s is allowed for: %s', (request, address, wanted) =>
-    ClosedCluster.run({}, async (cluster) => {
+    withClosedCluster({}, async (cluster) => {
       const allowed: string[] = [];
       for (const [name, who] of Object.entries(callers)) {
         if ((await cluster.call(who, request, address)).code !== NO_PERMISSION) allowed.push(name);
@@ -378,7 +377,7 @@ describe('the identities of the servers', () => {
   );
 
   test('are used by the servers, and nobody can read or change their passwords', () =>
-    ClosedCluster.run({ all: ['accessLogOnly=true'] }, async (cluster) => {
+    withClosedCluster({ all: ['accessLogOnly=true'] }, async (cluster) => {
       const shop = await cluster.addUser('shop', 'Allow All *');
       await cluster.send(shop, 'orders');
       await cluster.sleep(5000);
@@ -416,15 +415,15 @@ describe('the replication port', () => {
     // The controller has no TLS.
     [[], ENFORCED_TLS, false],
   ])('with %j and %j serves the replica; a stranger: %s', (all, brokers, isServed) =>
-    ClosedCluster.run({ all, brokers }, async (cluster) => {
-      expect(cluster.brokers.get(cluster.masterHost)?.store.writtenEnd).toBeGreaterThan(0);
+    withClosedCluster({ all, brokers }, async (cluster) => {
+      expect(cluster.masterBroker.store.writtenEnd).toBeGreaterThan(0);
       expect(cluster.isInSync).toBe(true);
       expect((await cluster.answerTo(10_912, REPLICA_HANDSHAKE)).length > 0).toBe(isServed);
     }),
   );
 
   test('takes a ticket once, and no guessed one', () =>
-    ClosedCluster.run({}, async (cluster) => {
+    withClosedCluster({}, async (cluster) => {
       const prepare = {
         code: brokerRequests.PREPARE_REPLICA.code,
         fields: { needsSnapshot: 'false' },
@@ -440,7 +439,7 @@ describe('the replication port', () => {
     }));
 
   test('drops a stranger, but not the replica, when accessLogOnly is switched off', () =>
-    ClosedCluster.run({ all: ['accessLogOnly=true'] }, async (cluster) => {
+    withClosedCluster({ all: ['accessLogOnly=true'] }, async (cluster) => {
       const { PREPARE_REPLICA, UPDATE_BROKER_CONFIG } = brokerRequests;
       const prepare = { code: PREPARE_REPLICA.code, fields: { needsSnapshot: 'false' } };
       for (const who of [undefined, ADMIN, { ...SERVERS, secretKey: 'guessed' }]) {

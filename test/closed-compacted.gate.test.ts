@@ -1,12 +1,14 @@
 /** Retries of compacted messages that have left the log, under access rules. */
+
 import { expect, test } from 'vitest';
 import { brokerRequests, responseCodes } from '../protocol/mod.ts';
 import { codeOf, message, receive, send } from '../simulation/clusters/proxied-cluster.ts';
-import { ADMIN, ClosedCluster } from './fakes/closed-cluster.ts';
+import { ADMIN } from './cluster/spec.ts';
+import { withClosedCluster } from './fakes/closed-cluster.ts';
 import { COMPACTING } from './stores/compacted-world.ts';
 
 test('only a reader of the topic gets a kept message again, also from the next master', () =>
-  ClosedCluster.run({ brokers: COMPACTING }, async (cluster) => {
+  withClosedCluster({ brokers: COMPACTING }, async (cluster) => {
     const { CONSUMER_SEND_MSG_BACK, UPDATE_AND_CREATE_TOPIC } = brokerRequests;
     const [topic, group] = [{ name: 'prices' }, { name: 'billing' }];
     for (const [name, attributes] of [

@@ -1,4 +1,5 @@
 /** What a grant opens, and what its owner cannot take away. */
+
 import { expect, test } from 'vitest';
 import { createGroup } from '../cli/admin/groups/changes.ts';
 import { describeGroup } from '../cli/admin/groups/description.ts';
@@ -8,8 +9,11 @@ import { deleteTopic } from '../cli/admin/topics/changes.ts';
 import { grant, revoke } from '../cli/admin/users/tenants.ts';
 import { type Credentials, nameServerRequests, responseCodes } from '../protocol/mod.ts';
 import { codeOf } from '../simulation/clusters/proxied-cluster.ts';
+import { NAME_SERVER } from '../simulation/clusters/specs.ts';
 import { pullOf, requestOf } from '../simulation/life/group-client.ts';
-import { ADMIN, ClosedCluster, NAME_SERVER } from './fakes/closed-cluster.ts';
+import { ADMIN } from './cluster/spec.ts';
+import type { ClosedCluster } from './fakes/closed-cluster.ts';
+import { withClosedCluster } from './fakes/closed-cluster.ts';
 import { FakeInvocation } from './fakes/invocation.ts';
 
 const GRANT = { tenant: 'bank', topic: 'shop-orders' };
@@ -48,13 +52,13 @@ async function refusedCalls(it: ClosedCluster, who: Credentials, topic: string):
     'UNLOCK_BATCH_MQ',
     'PULL_MESSAGE',
   ] as const) {
-    for (const address of [it.master, 'proxy:8080']) {
+    for (const address of [it.master, 'proxy0:8080']) {
       const { code } = await it.call(who, requestOf(name, fields, body), address);
       if (code === responseCodes.NO_PERMISSION) refused.push(name);
     }
   }
   const route = { code: nameServerRequests.GET_ROUTEINFO_BY_TOPIC.code, fields };
-  if ((await it.call(who, route, 'proxy:8080')).code === responseCodes.NO_PERMISSION) {
+  if ((await it.call(who, route, 'proxy0:8080')).code === responseCodes.NO_PERMISSION) {
     refused.push('route');
   }
   const named = { topic: { name: topic }, group: { name: 'bank' } };
@@ -69,7 +73,7 @@ async function refusedCalls(it: ClosedCluster, who: Credentials, topic: string):
 }
 
 test('whatever the owner does, a consumer loses only the messages of that topic', () =>
-  ClosedCluster.run({}, async (it) => {
+  withClosedCluster({}, async (it) => {
     const [at, { topic }] = [terminalOf(it), GRANT];
     await it.users.putTenant(it.master, 'shop', { prefixes: ['shop'] });
     const lead = await it.addTenant('bank');
@@ -94,7 +98,7 @@ test('whatever the owner does, a consumer loses only the messages of that topic'
   }));
 
 test('a grant opens the same to commands as to people of the dashboard', () =>
-  ClosedCluster.run({}, async (it) => {
+  withClosedCluster({}, async (it) => {
     const [lead, { topic }] = [await it.addTenant('bank'), GRANT];
     const at = terminalOf(it, lead);
     await it.send(ADMIN, topic);

@@ -1,11 +1,16 @@
 /** Readiness, the metric and `doctor` agree about a broker's keys. */
+
 import { expect, test } from 'vitest';
 import type { Broker } from '../broker/mod.ts';
 import { doctor } from '../cli/admin/doctor.ts';
 import { brokerProgram, SMALL_FILES } from '../simulation/clusters/servers.ts';
+import { NAME_SERVER } from '../simulation/clusters/specs.ts';
 import { requestOf } from '../simulation/life/group-client.ts';
 import type { Host } from '../simulation/mod.ts';
-import { ADMIN, CLOSED, ClosedCluster, NAME_SERVER } from './fakes/closed-cluster.ts';
+import { WITH_USERS } from './cluster/layout.ts';
+import { ADMIN } from './cluster/spec.ts';
+import type { ClosedCluster } from './fakes/closed-cluster.ts';
+import { withClosedCluster } from './fakes/closed-cluster.ts';
 import { FakeInvocation } from './fakes/invocation.ts';
 import { metricsPageOf } from './fakes/metrics-page.ts';
 import { ENCRYPTING, idOf, KEY_PATH, keyLine } from './stores/keys.ts';
@@ -21,7 +26,7 @@ async function restart(it: ClosedCluster, host: Host, ...more: string[]) {
   host.start(
     brokerProgram(
       host,
-      [...CLOSED, ...SMALL_FILES, `namesrvAddr=${NAME_SERVER}`, ...more],
+      [...WITH_USERS, ...SMALL_FILES, `namesrvAddr=${NAME_SERVER}`, ...more],
       resolve,
     ),
   );
@@ -48,12 +53,12 @@ async function restart(it: ClosedCluster, host: Host, ...more: string[]) {
 
 test('only a broker that starts without passwords which a key would give it is not ready', () => {
   let file = ONE;
-  return ClosedCluster.run(
+  return withClosedCluster(
     { brokers: [ENCRYPTING], mounted: { [KEY_PATH]: () => file } },
     async (it) => {
       await it.addUser('shop', 'Allow Pub Topic:orders');
-      const retired = await it.addGroup('retired', [ENCRYPTING]);
-      const other = await it.addGroup('other');
+      const retired = await it.startGroup('retired', [ENCRYPTING]);
+      const other = await it.startGroup('other');
       retired.kill();
       const refusing = [false, '1', saying(/^critical.*stored passwords/)];
       let read = await restart(it, other);

@@ -1,15 +1,17 @@
 /** Lite topics and light queues under access rules, directly and through a proxy. */
+
 import { expect, test } from 'vitest';
 import { brokerRequests, PROPERTY, responseCodes } from '../protocol/mod.ts';
 import { codeOf, message, receive, send } from '../simulation/clusters/proxied-cluster.ts';
 import { LiteClient, type LiteMessage } from '../simulation/mod.ts';
-import { ADMIN, ClosedCluster } from './fakes/closed-cluster.ts';
+import { ADMIN } from './cluster/spec.ts';
+import { withClosedCluster } from './fakes/closed-cluster.ts';
 
 const { NO_PERMISSION, SUCCESS } = responseCodes;
 const [PARTIAL_ADD, LITE_SIMPLE_CONSUMER] = [0, 6];
 
 test('a proxy with its own identity serves lite consumers', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     const [topic, group] = [{ name: 'sessions' }, { name: 'agents' }];
     const lite = new LiteClient((request) => cluster.call(ADMIN, request));
     await lite.putTopic();
@@ -27,7 +29,7 @@ test('a proxy with its own identity serves lite consumers', () =>
   }));
 
 test('the fast paths of lite consumers need the parent and the group', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     const lite = new LiteClient((request) => cluster.call(ADMIN, request));
     await lite.putTopic();
     await lite.putGroup();
@@ -45,7 +47,7 @@ test('the fast paths of lite consumers need the parent and the group', () =>
   }));
 
 test('a sender needs the light queues that it names, also if its request looks plain', () =>
-  ClosedCluster.run({ brokers: ['enableLmq=true'] }, async (cluster) => {
+  withClosedCluster({ brokers: ['enableLmq=true'] }, async (cluster) => {
     const shop = await cluster.addUser(
       'shop',
       'Allow Pub Topic:orders',

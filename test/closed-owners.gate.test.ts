@@ -1,4 +1,5 @@
 /** Transactions and client ids belong to their user, also if others may send to the same topic. */
+
 import { expect, test } from 'vitest';
 import { Admin } from '../client/mod.ts';
 import {
@@ -13,7 +14,10 @@ import {
   responseCodes,
 } from '../protocol/mod.ts';
 import { RemotingClient } from '../remoting/mod.ts';
-import { ADMIN, ClosedCluster, NAME_SERVER } from './fakes/closed-cluster.ts';
+import { NAME_SERVER } from '../simulation/clusters/specs.ts';
+import { ADMIN } from './cluster/spec.ts';
+import type { ClosedCluster } from './fakes/closed-cluster.ts';
+import { withClosedCluster } from './fakes/closed-cluster.ts';
 
 const { SUCCESS, NO_PERMISSION } = responseCodes;
 const { END_TRANSACTION, HEART_BEAT, SEND_MESSAGE_V2, SEND_REPLY_MESSAGE_V2 } = brokerRequests;
@@ -80,13 +84,13 @@ async function end(it: ClosedCluster, who: Credentials, half: Command, commitOrR
 test.each(['new topic', 'fast path', 'proxy'])(
   'only its sender is asked about a transaction and can end it, also after a failover: %s',
   (way) =>
-    ClosedCluster.run(OPTIONS, async (it) => {
+    withClosedCluster(OPTIONS, async (it) => {
       const rule = `Allow Pub Topic:${TOPIC}`;
       const [one, two] = [await it.addUser('one', rule), await it.addUser('two', rule)];
       await using admin = Admin.start(it.runtimeOf(ADMIN), { nameServers: NAME_SERVER });
       const attributes = { 'message.type': 'TRANSACTION' };
       if (way !== 'new topic') await admin.putTopic({ topic: TOPIC, attributes });
-      const address = way === 'proxy' ? 'proxy:8080' : it.master;
+      const address = way === 'proxy' ? 'proxy0:8080' : it.master;
       const [ofOne, ofTwo] = await Promise.all([begin(it, one, address), begin(it, two, address)]);
       const former = it.masterHost;
       former.kill();
@@ -100,17 +104,15 @@ test.each(['new topic', 'fast path', 'proxy'])(
       expect(await checksOf(it, await join(it, one), second)).toEqual(['one', '']);
       expect(await end(it, one, ofOne, COMMIT)).toBe(SUCCESS);
       await it.sleep(100);
-      const store = it.brokers.get(it.masterHost)?.store;
-      const last = decodeRecord(
-        store?.findRecord(store.topic(TOPIC).queue(0).lastRecord) as Buffer,
-      );
+      const store = it.masterBroker.store;
+      const last = decodeRecord(store.findRecord(store.topic(TOPIC).queue(0).lastRecord) as Buffer);
       expect(last.body.toString()).toBe('one');
       expect(last.properties.toString()).not.toContain('GANTRY_OWNER');
     }),
 );
 
 test.each(['disabled', 'deleted'])('the transactions of a %s user pass to its tenant', (how) =>
-  ClosedCluster.run(OPTIONS, async (it) => {
+  withClosedCluster(OPTIONS, async (it) => {
     const [shop, bank] = [await it.addTenant('shop'), await it.addTenant('bank')];
     await it.users.putGrant(it.master, { tenant: 'bank', topic: TOPIC, actions: ['Pub'] });
     const old = await it.addUser('old', `Allow Pub Topic:${TOPIC}`);
@@ -127,7 +129,7 @@ test.each(['disabled', 'deleted'])('the transactions of a %s user pass to its te
 );
 
 test('a reply leaves its tenant only along a grant, whoever has used the client id first', () =>
-  ClosedCluster.run({}, async (it) => {
+  withClosedCluster({}, async (it) => {
     const [shop, bank] = [await it.addTenant('shop'), await it.addTenant('bank')];
     const topic = 'DefaultCluster_REPLY_TOPIC';
     for (const tenant of ['shop', 'bank']) {

@@ -2,6 +2,7 @@
  * Every request of every port, from strangers and from users with and without permission. The
  * results are also a table, `closed-ports.md`; `vitest --update` writes it.
  */
+
 import { describe, expect, test } from 'vitest';
 import {
   brokerRequests,
@@ -17,15 +18,11 @@ import {
 import { type CallName, calls, type OperationName, operations } from '../proxy/mod.ts';
 import { type Outgoing, RemotingClient, signing } from '../remoting/mod.ts';
 import { codeOf } from '../simulation/clusters/proxied-cluster.ts';
+import { NAME_SERVER } from '../simulation/clusters/specs.ts';
+import { ADMIN, SERVERS } from './cluster/spec.ts';
 import { pullHeader } from './fakes/broker-world.ts';
-import {
-  ADMIN,
-  ClosedCluster,
-  ENFORCED_TLS,
-  NAME_SERVER,
-  REPLICA_HANDSHAKE,
-  SERVERS,
-} from './fakes/closed-cluster.ts';
+import type { ClosedCluster } from './fakes/closed-cluster.ts';
+import { ENFORCED_TLS, REPLICA_HANDSHAKE, withClosedCluster } from './fakes/closed-cluster.ts';
 
 const ORDERS = { name: 'orders' };
 const BILLING = { name: 'billing' };
@@ -129,10 +126,10 @@ describe.each([
   ['broker 10911', 'broker', (it: ClosedCluster) => it.master],
   ['broker 10909', 'fast', (it: ClosedCluster) => it.master.replace('10911', '10909')],
   ['broker 10921, through a slave', 'broker', (it: ClosedCluster) => `${slaveOf(it)}:10921`],
-  ['proxy 8080', 'proxy', () => 'proxy:8080'],
+  ['proxy 8080', 'proxy', () => 'proxy0:8080'],
 ])('%s', (port, server, addressOf) => {
   test('serves each request only to a user with one of its actions', () =>
-    ClosedCluster.run({}, async (cluster) => {
+    withClosedCluster({}, async (cluster) => {
       const callersFor = await callersOf(cluster);
       const rows = rowsFor(server, brokerRequests, nameServerRequests);
       expect(rows.length).toBeGreaterThan(20);
@@ -150,7 +147,7 @@ describe.each([
     }));
 
   test('does the same for complete requests, which take the fast paths', () =>
-    ClosedCluster.run({}, async (cluster) => {
+    withClosedCluster({}, async (cluster) => {
       const callersFor = await callersOf(cluster);
       await cluster.send(ADMIN, 'orders');
       const { PULL_MESSAGE, LITE_PULL_MESSAGE, SEND_MESSAGE_V2 } = brokerRequests;
@@ -184,13 +181,13 @@ test.each([
   ['name server 9876', NAME_SERVER, nameServerRequests, /^GET_(?!NAMESRV_CONFIG)/],
   [
     'name server 9877, for outside',
-    'names:9877',
+    'names0:9877',
     nameServerRequests,
     /^GET_(ROUTE|BROKER_CLUSTER|.*TOPIC)/,
   ],
-  ['controller 9878', 'controller:9878', controllerRequests, /GET_(REPLICA|METADATA|SYNC_STATE)/],
+  ['controller 9878', 'controller0:9878', controllerRequests, /GET_(REPLICA|METADATA|SYNC_STATE)/],
 ])('%s is open only for questions that change nothing', (port, address, requests, open) =>
-  ClosedCluster.run(OPTIONS, async (cluster) => {
+  withClosedCluster(OPTIONS, async (cluster) => {
     const stored = await cluster.addUser('stored', 'Allow All *');
     for (const [name, row] of Object.entries<RequestRow>(requests)) {
       const [without, permitted] = row.onlyFrom
@@ -216,7 +213,7 @@ test.each([
 );
 
 test('container 10811 serves only configured users', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     await cluster.addContainer();
     const stored = await cluster.addUser('stored', 'Allow All *');
     const callers = [undefined, { ...ADMIN, secretKey: 'wrong' }, stored, ADMIN];
@@ -229,7 +226,7 @@ test('container 10811 serves only configured users', () =>
   }));
 
 test('container 10811 answers only over TLS if that is enforced', () =>
-  ClosedCluster.run({ all: ENFORCED_TLS }, async (cluster) => {
+  withClosedCluster({ all: ENFORCED_TLS }, async (cluster) => {
     await cluster.addContainer(ENFORCED_TLS);
     const request = { code: containerRequests.GET_BROKER_CONFIG.code };
     expect((await cluster.call(ADMIN, request, 'container:10811')).code).toBe(0);
@@ -239,7 +236,7 @@ test('container 10811 answers only over TLS if that is enforced', () =>
   }));
 
 test('broker 40911 serves only brokers, which elect and copy with enforced TLS too', () =>
-  ClosedCluster.run({ all: ENFORCED_TLS }, async (cluster) => {
+  withClosedCluster({ all: ENFORCED_TLS }, async (cluster) => {
     const brokers = await cluster.addDledgerGroup(ENFORCED_TLS);
     const master = brokers.find(({ role }) => role.isMaster);
     expect(master?.replication.replicas.senders).toHaveLength(2);
@@ -259,7 +256,7 @@ test('broker 40911 serves only brokers, which elect and copy with enforced TLS t
 test.each([8081, 8080])(
   'proxy %s serves each gRPC call only to a user with one of its actions',
   (port) =>
-    ClosedCluster.run({}, async (cluster) => {
+    withClosedCluster({}, async (cluster) => {
       const callers = await callersOf(cluster);
       const request = {
         topic: ORDERS,
@@ -293,7 +290,7 @@ test.each([8081, 8080])(
 test.each([8081, 8080])(
   'proxy %s serves each HTTP operation only to a user with its action',
   (port) =>
-    ClosedCluster.run({}, async (cluster) => {
+    withClosedCluster({}, async (cluster) => {
       const callers = await callersOf(cluster);
       for (const [name, { call }] of Object.entries(operations)) {
         const needed = call === 'SendMessage' ? 'pub' : 'sub';
@@ -313,19 +310,21 @@ test.each([8081, 8080])(
 );
 
 test('proxy 8081 serves no remoting request, and no port serves an unknown one', () =>
-  ClosedCluster.run(OPTIONS, async (cluster) => {
+  withClosedCluster(OPTIONS, async (cluster) => {
     const callers = await (await callersOf(cluster))(['pub']);
-    const remoting = [...cluster.ports].filter((one) => !one.endsWith(':10912'));
+    const remoting = [...cluster.simulation.network.listening].filter(
+      (one) => !one.endsWith(':10912'),
+    );
     for (const address of remoting) {
       const request = {
-        code: address === 'proxy:8081' ? brokerRequests.SEND_MESSAGE_V2.code : 30_000,
+        code: address === 'proxy0:8081' ? brokerRequests.SEND_MESSAGE_V2.code : 30_000,
       };
       expect(await outcomesOf(cluster, callers, request, () => address), address).toEqual(UNKNOWN);
     }
   }));
 
 test('broker 10912 gives the log only for a ticket, which only a broker gets', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     const broker = roleCredentials(SERVERS, 'broker');
     const prepare = {
       code: brokerRequests.PREPARE_REPLICA.code,
@@ -342,10 +341,12 @@ test('broker 10912 gives the log only for a ticket, which only a broker gets', (
   }));
 
 test('the table has every port that a server listens on', () =>
-  ClosedCluster.run(OPTIONS, async (cluster) => {
+  withClosedCluster(OPTIONS, async (cluster) => {
     await cluster.addContainer();
     await cluster.addDledgerGroup();
-    const listening = new Set(Array.from(cluster.ports, (address) => address.split(':')[1]));
+    const listening = new Set(
+      Array.from(cluster.simulation.network.listening, (address) => address.split(':')[1]),
+    );
     expect(new Set(table.map((line) => /\d+/.exec(line)?.[0]))).toEqual(listening);
     const head = [
       '<!-- Made by closed-ports.gate.test.ts. The management port has no requests: see metrics/management-tls.test.ts. -->',

@@ -1,12 +1,14 @@
 /** The gRPC calls for pulling and offsets under access rules. */
+
 import { expect, test } from 'vitest';
 import { codeOf, pull } from '../simulation/clusters/proxied-cluster.ts';
-import { ADMIN, ClosedCluster } from './fakes/closed-cluster.ts';
+import { ADMIN } from './cluster/spec.ts';
+import { withClosedCluster } from './fakes/closed-cluster.ts';
 
 const [BEGINNING, END, TIMESTAMP] = [0, 1, 2];
 
 test('a consumer may pull and commit, and an autoscaler may only look', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     const { fields } = await cluster.send(ADMIN, 'orders');
     await cluster.sleep(1000);
     const broker = { name: 'group' };

@@ -1,4 +1,5 @@
 /** Requests that name a topic, a message or a client in another way than by a field of the header. */
+
 import { expect, test } from 'vitest';
 import { Admin } from '../client/mod.ts';
 import {
@@ -18,7 +19,10 @@ import {
   send,
   TOPIC,
 } from '../simulation/clusters/proxied-cluster.ts';
-import { ADMIN, ClosedCluster, NAME_SERVER, SERVERS } from './fakes/closed-cluster.ts';
+import { NAME_SERVER } from '../simulation/clusters/specs.ts';
+import { ADMIN, SERVERS } from './cluster/spec.ts';
+import type { ClosedCluster } from './fakes/closed-cluster.ts';
+import { withClosedCluster } from './fakes/closed-cluster.ts';
 
 const { SUCCESS, NO_PERMISSION } = responseCodes;
 const QUICK_CHECKS = ['transactionCheckInterval=1000', 'transactionTimeOut=1000'];
@@ -50,7 +54,7 @@ async function join(cluster: ClosedCluster, user: Credentials): Promise<Command[
 }
 
 test('only producers that may send to its topic are asked about a transaction without an owner', () =>
-  ClosedCluster.run({ brokers: QUICK_CHECKS }, async (cluster) => {
+  withClosedCluster({ brokers: QUICK_CHECKS }, async (cluster) => {
     const other = await join(cluster, await cluster.addUser('other', 'Allow All Topic:bills'));
     const fields = { ...HALF.fields, g: String(cluster.plain.clock.wallMs()) };
     await cluster.call(SERVERS, { ...HALF, fields });
@@ -64,7 +68,7 @@ test('only producers that may send to its topic are asked about a transaction wi
   }));
 
 test('a producer that joined while the broker only logged is asked only after its next heartbeat', () =>
-  ClosedCluster.run({ brokers: [...QUICK_CHECKS, 'accessLogOnly=true'] }, async (cluster) => {
+  withClosedCluster({ brokers: [...QUICK_CHECKS, 'accessLogOnly=true'] }, async (cluster) => {
     const stranger = await join(cluster, { accessKey: 'admin', secretKey: 'guessed' });
     await cluster.call(ADMIN, { code: 25, body: Buffer.from('accessLogOnly=false') });
     const fields = { ...HALF.fields, g: String(cluster.plain.clock.wallMs()) };
@@ -76,7 +80,7 @@ test('a producer that joined while the broker only logged is asked only after it
   }));
 
 test('a pull and a pop wait for 30 s at most, so that they do not outlive the rights of their user', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     await cluster.send(ADMIN, 'orders');
     await cluster.call(ADMIN, {
       code: 17,
@@ -114,7 +118,7 @@ test('a pull and a pop wait for 30 s at most, so that they do not outlive the ri
   }));
 
 test('the topic in a header does not stand for the message or the list that follows it', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     const other = await cluster.addUser('other', 'Allow All Topic:bills', 'Allow All Group:*');
     const msgId = (await cluster.call(ADMIN, HALF)).fields['msgId'] ?? '';
     await cluster.sleep(100);
@@ -130,7 +134,7 @@ test('the topic in a header does not stand for the message or the list that foll
 const PRODUCER = { settings: { clientType: 1, publishing: { topics: [TOPIC] } } };
 
 test('a gRPC producer is asked only while it may send to the topic, whoever else has its id', () =>
-  ClosedCluster.run({ brokers: QUICK_CHECKS }, async (cluster) => {
+  withClosedCluster({ brokers: QUICK_CHECKS }, async (cluster) => {
     await using admin = Admin.start(cluster.runtimeOf(ADMIN), { nameServers: NAME_SERVER });
     await admin.putTopic({ topic: 'orders', attributes: { 'message.type': 'TRANSACTION' } });
     const client = await cluster.grpcClient(
@@ -159,7 +163,7 @@ test('a gRPC producer is asked only while it may send to the topic, whoever else
   }));
 
 test('a gRPC consumer moves a message that came again to its dead letters', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     const rules = ['Allow Sub Topic:orders', 'Allow Sub Group:billing'];
     const client = await cluster.grpcClient(await cluster.addUser('billing', ...rules));
     await cluster.send(ADMIN, 'orders');
@@ -176,7 +180,7 @@ const offsetOf = ({ fields }: Command) =>
   String(parseOffsetMessageId(fields['msgId'] ?? '').logOffset);
 
 test('a transaction does not end with one of another topic that has the same key', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     const other = await cluster.addUser('other', 'Allow Pub Topic:bills');
     const begin = async (who: Credentials, topic: string) => {
       const half = await cluster.call(who, {
@@ -195,14 +199,14 @@ test('a transaction does not end with one of another topic that has the same key
     };
     const [endOrder, endBill] = [await begin(ADMIN, 'orders'), await begin(other, 'bills')];
     expect([await endBill('12'), await endOrder('8')]).toEqual([SUCCESS, SUCCESS]);
-    const store = cluster.brokers.get(cluster.masterHost)?.store;
-    expect(['orders', 'bills'].map((name) => store?.topic(name).queue(0).nextOffset)).toEqual([
+    const store = cluster.masterBroker.store;
+    expect(['orders', 'bills'].map((name) => store.topic(name).queue(0).nextOffset)).toEqual([
       1, 0,
     ]);
   }));
 
 test('without the old names of retry topics, a group gets no retry of a group with a longer name', () =>
-  ClosedCluster.run(
+  withClosedCluster(
     { brokers: ['enableRetryTopicV2=true', 'retrieveMessageFromPopRetryTopicV1=false'] },
     async (cluster) => {
       const user = await cluster.addUser(
@@ -217,7 +221,7 @@ test('without the old names of retry topics, a group gets no retry of a group wi
   ));
 
 test('a recall is not taken for done because of a message of another topic', () =>
-  ClosedCluster.run({ brokers: ['recallMessageEnable=true'] }, async (cluster) => {
+  withClosedCluster({ brokers: ['recallMessageEnable=true'] }, async (cluster) => {
     const sendTo = (b: string, properties: Record<string, string>) => {
       const i = formatProperties(new Map(Object.entries({ UNIQ_KEY: 'A', ...properties })));
       return cluster.call(ADMIN, { ...HALF, fields: { ...HALF.fields, b, f: '0', i } });
@@ -232,7 +236,5 @@ test('a recall is not taken for done because of a message of another topic', () 
     const recall = { code: 370, fields: { topic: 'orders', recallHandle } };
     expect((await cluster.call(ADMIN, recall)).code).toBe(SUCCESS);
     await cluster.sleep(8000);
-    expect(cluster.brokers.get(cluster.masterHost)?.store.topic('orders').queue(0).nextOffset).toBe(
-      0,
-    );
+    expect(cluster.masterBroker.store.topic('orders').queue(0).nextOffset).toBe(0);
   }));

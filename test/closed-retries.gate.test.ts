@@ -1,4 +1,5 @@
 /** Retries and dead letters stay with their group, and go back only to where they came from. */
+
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import * as admin from '../admin/mod.ts';
@@ -9,7 +10,10 @@ import {
   parseProperties,
   responseCodes,
 } from '../protocol/mod.ts';
-import { ADMIN, ClosedCluster, NAME_SERVER } from './fakes/closed-cluster.ts';
+import { NAME_SERVER } from '../simulation/clusters/specs.ts';
+import { ADMIN } from './cluster/spec.ts';
+import type { ClosedCluster } from './fakes/closed-cluster.ts';
+import { withClosedCluster } from './fakes/closed-cluster.ts';
 import { byForm } from './form.ts';
 import type { Decisions } from './teams/places.ts';
 import { Application } from './teams/team.ts';
@@ -98,7 +102,7 @@ const STEPS: Record<string, (cluster: ClosedCluster, team: Application) => Promi
 test('teams with colliding names can retry, and read only their own messages, in any order of steps', () => {
   const step = fc.tuple(fc.constantFrom(...TEAMS), fc.constantFrom(...Object.keys(STEPS)));
   const property = fc.property(fc.array(step, { minLength: 14, maxLength: 14 }), (steps) =>
-    ClosedCluster.run({}, async (cluster) => {
+    withClosedCluster({}, async (cluster) => {
       const teams = new Map<string, Application>();
       // One team has retries before the others exist.
       for (const [[group, topic], name] of [[TEAMS[0], 'pop'] as const, ...steps]) {
@@ -120,7 +124,7 @@ test('teams with colliding names can retry, and read only their own messages, in
 
 describe('groups that fit the same name of a retry topic', () => {
   test('the old retries of a deleted POP group go to no other group', () =>
-    ClosedCluster.run({}, async (cluster) => {
+    withClosedCluster({}, async (cluster) => {
       const owner = await join(cluster, 'a_b', 'c');
       const [popping, pulling] = [
         await join(cluster, 'a', 'b_c'),
@@ -143,7 +147,7 @@ describe('groups that fit the same name of a retry topic', () => {
     }));
 
   test('a client that does not know the second format can acknowledge a retry', () =>
-    ClosedCluster.run({}, async (cluster) => {
+    withClosedCluster({}, async (cluster) => {
       const team = await join(cluster, 'a', 'b');
       await failPop(cluster, team);
       const { body } = await team.require('POP_MESSAGE', { header: { invisibleTime: 1000 } });
@@ -154,7 +158,7 @@ describe('groups that fit the same name of a retry topic', () => {
     }));
 
   test('a retry that is handed back for another group is not resent to the topic of that group', () =>
-    ClosedCluster.run({ brokers: ['authorizationEnabled=false'] }, async (cluster) => {
+    withClosedCluster({ brokers: ['authorizationEnabled=false'] }, async (cluster) => {
       const [owner, other] = [await join(cluster, 'a_b', 'c'), await join(cluster, 'a', 'b_c')];
       await failPop(cluster, owner);
       await read(other);
@@ -168,7 +172,7 @@ describe('groups that fit the same name of a retry topic', () => {
     }));
 
   test('a POP group keeps the name that it had, also on a new master, until its topic is deleted', () =>
-    ClosedCluster.run({}, async (cluster) => {
+    withClosedCluster({}, async (cluster) => {
       const [first, second] = [await join(cluster, 'a', 'b_c'), await join(cluster, 'a_b', 'c')];
       await leaveOldRetry(cluster, 'a');
       await cluster.sleep(1000);
@@ -193,7 +197,7 @@ describe('groups that fit the same name of a retry topic', () => {
     }));
 
   test('the name is kept for a pulling group; in a shared topic, pops skip its retries', () =>
-    ClosedCluster.run({}, async (cluster) => {
+    withClosedCluster({}, async (cluster) => {
       const [popping, pulling] = [
         await join(cluster, 'a', 'b_c'),
         await join(cluster, 'a_b_c', 'd'),
@@ -251,7 +255,7 @@ const sendItself = (application: Application, RETRY_TOPIC: string, UNIQ_KEY: str
   });
 
 test('a dead letter goes to its real topic, whatever its producer or its consumer has named', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     const shop = await join(cluster, 'g', 'orders');
     await cluster.send(ADMIN, 'payments');
     await failPop(cluster, shop, {
@@ -281,7 +285,7 @@ test('a dead letter goes to its real topic, whatever its producer or its consume
   }));
 
 test('an unmarked letter without an original, as from an earlier version, is sent unless facts speak against it', () =>
-  ClosedCluster.run({ brokers: ['authorizationEnabled=false'] }, async (cluster) => {
+  withClosedCluster({ brokers: ['authorizationEnabled=false'] }, async (cluster) => {
     const shop = await join(cluster, 'g', 'orders');
     await send(shop, { UNIQ_KEY: 'A' });
     for (const topic of ['payments', 'bills']) await cluster.send(ADMIN, topic);
@@ -297,7 +301,7 @@ test('an unmarked letter without an original, as from an earlier version, is sen
   }));
 
 test('a resend needs no right on the other topics of the group', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     const shop = await join(cluster, 'g', 'orders');
     await send(shop);
     await shop.require('CONSUMER_SEND_MSG_BACK');
@@ -313,7 +317,7 @@ test('a resend needs no right on the other topics of the group', () =>
   }));
 
 test('no kind of send stores a receipt handle', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     const shop = await join(cluster, 'g', 'orders');
     const properties = { POP_CK: 'handle', kept: 'yes' };
     for (const name of ['SEND_MESSAGE', 'SEND_BATCH_MESSAGE', 'SEND_REPLY_MESSAGE'] as const) {

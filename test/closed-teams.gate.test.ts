@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { TOPIC_ATTRIBUTES } from '../broker/mod.ts';
 import { GROUP_ATTRIBUTES } from '../protocol/bodies/mod.ts';
 import { brokerRequests } from '../protocol/mod.ts';
-import { ClosedCluster } from './fakes/closed-cluster.ts';
+import { withClosedCluster } from './fakes/closed-cluster.ts';
 import { byForm, form } from './form.ts';
 import { OF_GROUPS, OF_TOPICS } from './teams/places.ts';
 import { decide, remotingTemplate, requireDecidedMembers } from './teams/requests.ts';
@@ -37,7 +37,7 @@ const TEAMS: [string, typeof addTeam][] = [
 test.for(TEAMS)(
   'a %s neither sees nor changes what another has, wherever it names it',
   ([, add], { annotate }) =>
-    ClosedCluster.run(OPTIONS, async (cluster) => {
+    withClosedCluster(OPTIONS, async (cluster) => {
       const trial = new Trial(cluster, add);
       await trial.run(
         byForm({ quick: ['plain'], gate: ALL }),
@@ -56,7 +56,7 @@ test.for(TEAMS)(
 );
 
 test('the trial notices a team that has too many rights, and a secret in the log', () =>
-  ClosedCluster.run(OPTIONS, async (cluster) => {
+  withClosedCluster(OPTIONS, async (cluster) => {
     const trial = new Trial(cluster);
     await trial.run(['plain'], [], 'Allow Pub,Sub Topic:bravo*', 'Allow Sub Group:bravo*');
     cluster.plain.log.info('Planted', { body: 'bravo-body' });

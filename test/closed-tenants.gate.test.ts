@@ -1,4 +1,5 @@
 /** Tenants and their administrators. `closed-teams.gate.test.ts` tries the requests of applications. */
+
 import { expect, test } from 'vitest';
 import { formatPerson } from '../access/mod.ts';
 import type { CommandRow, Consent } from '../cli/admin/command-table.ts';
@@ -15,8 +16,11 @@ import {
   type RequestRow,
   responseCodes,
 } from '../protocol/mod.ts';
+import { NAME_SERVER } from '../simulation/clusters/specs.ts';
 import { pullOf, requestOf } from '../simulation/life/group-client.ts';
-import { ADMIN, ClosedCluster, NAME_SERVER, SERVERS } from './fakes/closed-cluster.ts';
+import { ADMIN, SERVERS } from './cluster/spec.ts';
+import type { ClosedCluster } from './fakes/closed-cluster.ts';
+import { withClosedCluster } from './fakes/closed-cluster.ts';
 import { FakeInvocation } from './fakes/invocation.ts';
 
 const { SUCCESS } = responseCodes;
@@ -37,8 +41,8 @@ async function createUser(
 }
 
 test('a team serves itself with commands, in all broker groups', () =>
-  ClosedCluster.run({}, async (it) => {
-    await it.addGroup('other');
+  withClosedCluster({}, async (it) => {
+    await it.startGroup('other');
     const platform = terminalOf(it);
     await runTenant('create', platform, { tenant: 'shop', limit: { topics: 5, users: 2 } });
     const team = terminalOf(
@@ -77,8 +81,8 @@ test('a team serves itself with commands, in all broker groups', () =>
   }));
 
 test('each user reads its own quota and the limits and use of its tenant, and nothing of others', () =>
-  ClosedCluster.run({}, async (it) => {
-    await it.addGroup('other');
+  withClosedCluster({}, async (it) => {
+    await it.startGroup('other');
     const platform = terminalOf(it);
     await runTenant('create', platform, { tenant: 'shop', limit: { topics: 5 } });
     await runTenant('create', platform, { tenant: 'hidden', limit: { topics: 777 } });
@@ -106,13 +110,13 @@ test('each user reads its own quota and the limits and use of its tenant, and no
   }));
 
 test('a broker that only logs refusals tells nobody the limits of the user that it claims to be', () =>
-  ClosedCluster.run({ brokers: ['accessLogOnly=true'] }, async (it) => {
+  withClosedCluster({ brokers: ['accessLogOnly=true'] }, async (it) => {
     const at = terminalOf(it, { ...ADMIN, secretKey: 'wrong' });
     await expect(showOwnLimits(at, {})).rejects.toThrow('does not check who signs in');
   }));
 
 test('a cluster moves into tenants while its applications send', () =>
-  ClosedCluster.run({}, async (it) => {
+  withClosedCluster({}, async (it) => {
     const app = await it.addUser('app', 'Allow Pub Topic:*');
     const at = terminalOf(it);
     const join = () => users.update(at, { user: 'app', tenant: 'shop' });
@@ -135,7 +139,7 @@ test('a cluster moves into tenants while its applications send', () =>
   }));
 
 test('a revoked grant ends at once, also in a group that was down', () =>
-  ClosedCluster.run({}, async (it) => {
+  withClosedCluster({}, async (it) => {
     const [shop, bank] = [await it.addTenant('shop'), await it.addTenant('bank')];
     const grant = { tenant: 'bank', topic: 'shop-orders', actions: 'Pub' };
     await expect(runTenant('grant', terminalOf(it, bank), grant)).rejects.toThrow(
@@ -146,7 +150,7 @@ test('a revoked grant ends at once, also in a group that was down', () =>
     await expect(allow(terminalOf(it, bank), 'bank', 'Sub', 'Topic:shop-orders')).rejects.toThrow(
       'outside',
     );
-    const other = await it.addGroup('other');
+    const other = await it.startGroup('other');
     const send = (address: string) => it.send(bank, 'shop-orders', address);
     for (const at of [it.master, it.master, 'other:10911']) {
       expect((await send(at)).code).toBe(SUCCESS);
@@ -166,7 +170,7 @@ test('a revoked grant ends at once, also in a group that was down', () =>
   }));
 
 test('a revoked grant ends the reads of applications and tools, but not the heartbeats', () =>
-  ClosedCluster.run({}, async (it) => {
+  withClosedCluster({}, async (it) => {
     const [bank, topic] = [await it.addTenant('bank'), 'orders'];
     await it.send(ADMIN, topic);
     const consumerDataSet = [
@@ -190,7 +194,7 @@ test('a revoked grant ends the reads of applications and tools, but not the hear
   }));
 
 test('no flag of a pull lets a tenant or a viewer commit an offset in the group of the tools', () =>
-  ClosedCluster.run({}, async (it) => {
+  withClosedCluster({}, async (it) => {
     const [bank, topic] = [await it.addTenant('bank'), 'bank-orders'];
     await it.send(ADMIN, topic);
     const pull = { ...pullOf(topic, 0, 'TOOLS_CONSUMER'), commitOffset: '1' };
@@ -222,14 +226,14 @@ test.each([
   [{ prefixes: ['rmq_sys_'] }, 'reserved'],
   [{ limits: new Map([['topic', 1]]) }, 'expected one of topics'],
 ])('a tenant is refused with its reason: %j', (change, reason) =>
-  ClosedCluster.run({}, async (it) => {
+  withClosedCluster({}, async (it) => {
     await it.addTenant('shop');
     await expect(it.addTenant('bank', change)).rejects.toThrow(reason);
   }),
 );
 
 test('a broker without access rules refuses tenants, because it could not keep them apart', () =>
-  ClosedCluster.run({ brokers: ['authorizationEnabled=false'] }, (it) =>
+  withClosedCluster({ brokers: ['authorizationEnabled=false'] }, (it) =>
     expect(it.addTenant('shop')).rejects.toThrow('authorizationEnabled'),
   ));
 
@@ -257,7 +261,7 @@ async function stateOutside(it: ClosedCluster): Promise<unknown[]> {
 test('an administrator neither sees nor changes users, rules or grants outside of its tenant', ({
   annotate,
 }) =>
-  ClosedCluster.run({}, async (it) => {
+  withClosedCluster({}, async (it) => {
     const alpha = await it.addTenant('alpha');
     await it.addTenant('bravo', { prefixes: ['bravo', 'hidden'] });
     await allow(terminalOf(it), 'bravo', 'Pub', 'Topic:hidden');

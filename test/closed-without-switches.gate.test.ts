@@ -1,4 +1,5 @@
 /** A setting that asks for users protects them, whatever the other switches say. */
+
 import { expect, test } from 'vitest';
 import { brokerSchema } from '../broker/mod.ts';
 import { loadConfig } from '../config/mod.ts';
@@ -10,12 +11,11 @@ import {
   type RequestRow,
   responseCodes,
 } from '../protocol/mod.ts';
+import { ADMIN, SERVERS } from './cluster/spec.ts';
 import {
-  ADMIN,
-  ClosedCluster,
   ENCRYPTED_PASSWORD,
   REPLICA_HANDSHAKE,
-  SERVERS,
+  withClosedCluster,
 } from './fakes/closed-cluster.ts';
 
 const { NO_PERMISSION, SUCCESS } = responseCodes;
@@ -33,7 +33,7 @@ test.each([
   ['withRules', NO_PERMISSION],
   ['false', SUCCESS],
 ])('with authorizationEnabled=%s, only a right lets a user administer', (value, ofDenied) =>
-  ClosedCluster.run({ all: [`authorizationEnabled=${value}`] }, async (cluster) => {
+  withClosedCluster({ all: [`authorizationEnabled=${value}`] }, async (cluster) => {
     const free = await cluster.addUser('free');
     const shop = await cluster.addUser('shop', 'Allow All Topic:*', 'Deny All Topic:salaries');
     const deputy = await cluster.addUser('deputy', 'Allow Update Cluster:DefaultCluster');
@@ -41,7 +41,7 @@ test.each([
     await cluster.sleep(2000);
     const sent = async (who: Credentials, topic: string, address?: string) =>
       (await cluster.send(who, topic, address)).code;
-    for (const address of [cluster.master, 'proxy:8080']) {
+    for (const address of [cluster.master, 'proxy0:8080']) {
       expect(await sent(free, 'salaries', address)).toBe(SUCCESS);
       expect(await sent(shop, 'orders', address)).toBe(SUCCESS);
       expect(await sent(shop, 'salaries', address)).toBe(ofDenied);
@@ -62,21 +62,21 @@ test.each([
 
     // The loss of its rules gives a user no right.
     await cluster.sleep(11_000);
-    for (const address of [cluster.master, 'proxy:8080']) {
+    for (const address of [cluster.master, 'proxy0:8080']) {
       expect(await sent(shop, 'salaries', address)).toBe(ofDenied);
     }
   }),
 );
 
 test('the first password of the administrator never comes back', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     const changed = { ...ADMIN, secretKey: 'second' };
     const deletion = { code: brokerRequests.AUTH_DELETE_USER.code, fields: { username: 'admin' } };
     await cluster.users.updateUser(cluster.master, 'admin', { password: changed.secretKey });
     expect((await cluster.call(changed, deletion)).remark).toContain('Disable it');
 
     // A group that lacks the option accepts the deletion, and passes it on.
-    await cluster.addGroup('other', ['brokerName=other', 'initAuthenticationUser=']);
+    await cluster.startGroup('other', ['brokerName=other', 'initAuthenticationUser=']);
     expect((await cluster.call(changed, deletion, 'other:10911')).code).toBe(SUCCESS);
     await cluster.sleep(5000);
     for (const who of [ADMIN, changed]) {
@@ -87,7 +87,7 @@ test('the first password of the administrator never comes back', () =>
   }));
 
 test('accessLogOnly lets strangers copy the log only until it has a password', () =>
-  ClosedCluster.run({ all: ['accessLogOnly=true'] }, async (cluster) => {
+  withClosedCluster({ all: ['accessLogOnly=true'] }, async (cluster) => {
     const copied: Buffer[] = [];
     let isClosed = false;
     const events = {
@@ -121,7 +121,7 @@ test.each([
   ['a broker that only logs', ['accessLogOnly=true'], undefined],
   ['a broker that ignores rules', ['authorizationEnabled=false'], 'free'],
 ])('no request makes %s tell a password', (_name, all, callerName) =>
-  ClosedCluster.run({ all }, async (cluster) => {
+  withClosedCluster({ all }, async (cluster) => {
     const caller = callerName === undefined ? undefined : await cluster.addUser(callerName);
     // Become a replica while that may still be tolerated.
     const prepare = {
@@ -130,9 +130,9 @@ test.each([
     };
     await cluster.call(caller, prepare);
     const { secretKey } = await cluster.addUser('shop');
-    const { rawLog } = cluster.brokers.get(cluster.masterHost)?.store ?? {};
+    const { rawLog } = cluster.masterBroker.store;
     let offset = 0;
-    while (rawLog?.findRecord(offset)?.includes(ENCRYPTED_PASSWORD) === false) {
+    while (rawLog.findRecord(offset)?.includes(ENCRYPTED_PASSWORD) === false) {
       offset += rawLog.findRecord(offset)?.length ?? 0;
     }
     const tellers = async (who: Credentials | undefined) => {
@@ -157,8 +157,8 @@ test.each([
 );
 
 test('an open broker with an initial user lets no stranger copy its log', () =>
-  ClosedCluster.run({ all: OPEN }, async (cluster) => {
-    await cluster.addGroup('guide', [
+  withClosedCluster({ all: OPEN }, async (cluster) => {
+    await cluster.startGroup('guide', [
       ...OPEN,
       'brokerName=guide',
       'innerClientAuthenticationCredentials=',

@@ -1,10 +1,14 @@
 /** Every request of the table that makes a broker store or hand out a message counts for a quota. */
+
 import { expect, test } from 'vitest';
 import type { Broker } from '../broker/mod.ts';
 import { Consumer } from '../client/mod.ts';
 import type { Quota } from '../protocol/bodies/mod.ts';
 import { brokerRequests, responseCodes } from '../protocol/mod.ts';
-import { ADMIN, ClosedCluster, NAME_SERVER } from './fakes/closed-cluster.ts';
+import { NAME_SERVER } from '../simulation/clusters/specs.ts';
+import { ADMIN } from './cluster/spec.ts';
+import type { ClosedCluster } from './fakes/closed-cluster.ts';
+import { withClosedCluster } from './fakes/closed-cluster.ts';
 import { byForm } from './form.ts';
 import { isForTeams } from './teams/requests.ts';
 import { Application, addTeam, BROKER_SETTINGS, FEATURES } from './teams/team.ts';
@@ -38,9 +42,9 @@ test(
   'after a request has moved more than a quota allows, the next one is refused',
   { timeout: 120_000 },
   () =>
-    ClosedCluster.run({ brokers: [...BROKER_SETTINGS, NO_CHECKS] }, async (cluster) => {
+    withClosedCluster({ brokers: [...BROKER_SETTINGS, NO_CHECKS] }, async (cluster) => {
       const user = await addTeam(cluster, 'alpha');
-      const { store } = cluster.brokers.get(cluster.masterHost) as Broker;
+      const { store } = cluster.masterBroker;
       const [moving, uncounted] = [new Set<string>(), new Set<string>()];
       let rate = 1;
       // A changed quota starts with its full credit.
@@ -73,8 +77,8 @@ test(
 );
 
 test('the part of a static topic that another broker has counts too', () =>
-  ClosedCluster.run({}, async (cluster) => {
-    await cluster.addGroup('old');
+  withClosedCluster({}, async (cluster) => {
+    await cluster.startGroup('old');
     const application = new Application(cluster, await addTeam(cluster, 'alpha'), 'static');
     await cluster.send(ADMIN, application.own.topic, 'old:10911');
     const parts = [
@@ -91,7 +95,7 @@ test('the part of a static topic that another broker has counts too', () =>
   }));
 
 test('replies that are under way count already', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     const application = new Application(cluster, await addTeam(cluster, 'alpha'), 'plain');
     await application.start();
     await limit(cluster, { sendMessages: 2 });
@@ -102,7 +106,7 @@ test('replies that are under way count already', () =>
   }));
 
 test('large properties count like a body', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     const application = await new Application(
       cluster,
       await addTeam(cluster, 'alpha'),
@@ -117,7 +121,7 @@ test('large properties count like a body', () =>
   }));
 
 test('a consumer that may not hand its messages back yet loses none of them', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     const user = await addTeam(cluster, 'alpha');
     for (let count = 0; count < 6; count++) await cluster.send(user, 'alpha');
     await limit(cluster, { sendMessages: 1 });

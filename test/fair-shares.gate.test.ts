@@ -1,9 +1,11 @@
 /** The rules of fair shares in a simulated cluster, where each request counts as a few microseconds. */
+
 import { expect, test } from 'vitest';
-import type { Broker } from '../broker/mod.ts';
 import { printPage } from '../metrics/mod.ts';
 import { brokerRequests, type Credentials } from '../protocol/mod.ts';
-import { ADMIN, ClosedCluster } from './fakes/closed-cluster.ts';
+import { ADMIN } from './cluster/spec.ts';
+import type { ClosedCluster } from './fakes/closed-cluster.ts';
+import { withClosedCluster } from './fakes/closed-cluster.ts';
 
 type Send = (bytes: number) => Promise<boolean>;
 type Way = (cluster: ClosedCluster, who: Credentials) => Send | Promise<Send>;
@@ -75,12 +77,12 @@ async function overtaken(
 }
 
 test.each([75, 0])('on a slow disk, only fair shares let a send pass a flood: %i %%', (percent) =>
-  ClosedCluster.run(
+  withClosedCluster(
     { brokers: ['flushDiskType=SYNC_FLUSH', `fairSharePercent=${percent}`] },
     async (cluster) => {
       const { loud, quiet } = await addTenants(cluster);
       for (const host of cluster.brokerHosts) host.diskFaults.bytesPerSecond = 4e6;
-      for (const way of [byRemoting(), byRemoting('proxy:8080'), byGrpc, byHttp]) {
+      for (const way of [byRemoting(), byRemoting('proxy0:8080'), byGrpc, byHttp]) {
         const [flood, other] = [await way(cluster, loud), await way(cluster, quiet)];
         const results = [await flood(1), await other(1)];
         const left = await overtaken(
@@ -95,7 +97,7 @@ test.each([75, 0])('on a slow disk, only fair shares let a send pass a flood: %i
 );
 
 test('a slowed connection keeps its order, and an administrator of the cluster is not slowed', () =>
-  ClosedCluster.run({ brokers: ['flushDiskType=SYNC_FLUSH'] }, async (cluster) => {
+  withClosedCluster({ brokers: ['flushDiskType=SYNC_FLUSH'] }, async (cluster) => {
     const { loud, quiet } = await addTenants(cluster);
     for (const host of cluster.brokerHosts) host.diskFaults.bytesPerSecond = 4e6;
     const sends = Array.from({ length: 300 }, (_, n) => sendOf('loud', 1 + ((n * n * 37) % 6000)));
@@ -108,9 +110,9 @@ test('a slowed connection keeps its order, and an administrator of the cluster i
   }));
 
 test('refused requests are charged to who has signed in, never to the user that they name', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     const { loud, quiet } = await addTenants(cluster);
-    const { registry } = cluster.brokers.get(cluster.masterHost) as Broker;
+    const { registry } = cluster.masterBroker;
     const charged = async () => {
       await cluster.sleep(10);
       const page = await printPage(registry, () => Promise.resolve());
@@ -125,7 +127,7 @@ test('refused requests are charged to who has signed in, never to the user that 
   }));
 
 test('large messages keep their order among small ones, and need the present password', () =>
-  ClosedCluster.run(
+  withClosedCluster(
     { brokers: ['mappedFileSizeCommitLog=1048576', 'maxMessageSize=200000'] },
     async (cluster) => {
       const { loud } = await addTenants(cluster);
@@ -139,17 +141,17 @@ test('large messages keep their order among small ones, and need the present pas
   ));
 
 test('a long list of a tenant is refused before it is decoded', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     const { loud } = await addTenants(cluster);
     const request = { code: brokerRequests.LOCK_BATCH_MQ.code, body: Buffer.alloc(262_145) };
-    for (const address of [cluster.master, 'proxy:8080']) {
+    for (const address of [cluster.master, 'proxy0:8080']) {
       expect((await cluster.call(loud, request, address)).remark).toContain('a tenant may send');
     }
     expect((await cluster.call(ADMIN, request)).remark).not.toContain('a tenant may send');
   }));
 
 test('crowded timers of a tenant move to the next seconds, and can still be recalled', () =>
-  ClosedCluster.run(
+  withClosedCluster(
     { brokers: ['tenantTimersPerSecond=10', 'recallMessageEnable=true'] },
     async (cluster) => {
       const { loud, quiet } = await addTenants(cluster);
@@ -166,7 +168,7 @@ test('crowded timers of a tenant move to the next seconds, and can still be reca
       await send(quiet, 99);
       const fields = { topic: 'loud', recallHandle: answers[15]?.fields['recallHandle'] ?? '' };
       await cluster.call(loud, { code: brokerRequests.RECALL_MESSAGE.code, fields });
-      const { store } = cluster.brokers.get(cluster.masterHost) as Broker;
+      const { store } = cluster.masterBroker;
       const delivered: string[] = [];
       for (const afterMs of [-100, 500, 1500, 2500]) {
         await cluster.sleep(dueMs + afterMs - clock.wallMs());
@@ -179,7 +181,7 @@ test('crowded timers of a tenant move to the next seconds, and can still be reca
   ));
 
 test('the tenant that fills the disk is refused before any message is removed, and others go on', () =>
-  ClosedCluster.run(
+  withClosedCluster(
     { diskBytes: 12e6, brokers: ['cleanResourceInterval=1000'] },
     async (cluster) => {
       const { loud, quiet } = await addTenants(cluster);
@@ -190,7 +192,7 @@ test('the tenant that fills the disk is refused before any message is removed, a
       }
       expect(answer.remark).toContain('Cannot store more: tenant loud has');
       expect((await cluster.call(quiet, sendOf('quiet', 30_000))).code).toBe(0);
-      const { store } = cluster.brokers.get(cluster.masterHost) as Broker;
+      const { store } = cluster.masterBroker;
       expect([store.minOffset, store.writtenEnd > 7e6]).toEqual([0, true]);
     },
   ));

@@ -2,14 +2,19 @@
  * The groups of an encrypting cluster have, lack and get keys in any order, while groups are added and
  * passwords change. One group has two brokers, and two begin with users that have no versions.
  */
+
 import { expect, test } from 'vitest';
 import type { Broker } from '../broker/mod.ts';
 import { brokerRequests } from '../protocol/mod.ts';
 import { makeDurableFolder, replaceFile } from '../runtime/mod.ts';
 import { brokerProgram, SMALL_FILES, STORE } from '../simulation/clusters/servers.ts';
+import { NAME_SERVER } from '../simulation/clusters/specs.ts';
 import { type Host, Prng } from '../simulation/mod.ts';
 import { seeds } from '../simulation/seeds.ts';
-import { ADMIN, CLOSED, ClosedCluster, NAME_SERVER, SERVERS } from './fakes/closed-cluster.ts';
+import { WITH_USERS } from './cluster/layout.ts';
+import { ADMIN, SERVERS } from './cluster/spec.ts';
+import type { ClosedCluster } from './fakes/closed-cluster.ts';
+import { withClosedCluster } from './fakes/closed-cluster.ts';
 import { metricsPageOf } from './fakes/metrics-page.ts';
 import { BACKED_UP } from './s3/backup-world.ts';
 import { MemoryBucket } from './s3/memory-bucket.ts';
@@ -82,7 +87,7 @@ class Run {
     for (const host of hosts) {
       const bucket = this.groups.get(host);
       this.files.set(host, file ?? (bucket && random.chance(1, 2) ? NO_FILE : random.pick(KEYS)));
-      const settings = [...CLOSED, ...SMALL_FILES, ...backups, `namesrvAddr=${nameServer}`];
+      const settings = [...WITH_USERS, ...SMALL_FILES, ...backups, `namesrvAddr=${nameServer}`];
       if (this.files.get(host) !== NO_FILE) settings.push(ENCRYPTING);
       if (bucket === undefined) host.restart();
       else host.start(brokerProgram(host, settings, (one) => this.#brokers.set(host, one), bucket));
@@ -118,7 +123,7 @@ class Run {
       return all.filter((_, at) => answers[at]?.code === 0).map(({ secretKey }) => secretKey);
     };
     return Promise.all(
-      ['proxy:8080', ...this.masters.map(({ name }) => `${name}:10911`)].map(acceptedAt),
+      ['proxy0:8080', ...this.masters.map(({ name }) => `${name}:10911`)].map(acceptedAt),
     );
   }
 
@@ -131,7 +136,7 @@ class Run {
   }
 
   showsMissingKey(host: Host): boolean {
-    const { registry } = (this.#brokers.get(host) ?? this.it.brokers.get(host)) as Broker;
+    const { registry } = (this.#brokers.get(host) ?? this.it.brokerOn(host)) as Broker;
     return /^gantry_encryption_key_missing.* 1$/m.test(metricsPageOf(registry));
   }
 }
@@ -155,7 +160,7 @@ const steps: Record<string, (run: Run) => Promise<unknown>> = {
   },
   'a new password in a group that is cut off': async (run) => {
     const host = run.random.pick([...run.groups.keys()]);
-    await run.restart([host], undefined, 'names:1');
+    await run.restart([host], undefined, 'names0:1');
     if (run.passwords.has('later') || run.withoutFile.includes(host)) await run.setPassword(host);
     await run.restart([host]);
   },
@@ -166,7 +171,7 @@ test.each(seeds({ quick: 1, gate: 3, search: 200 }))(
   (seed) => {
     const files = new Map<Host, string>();
     const mounted = { [KEY_PATH]: (host: Host) => files.get(host) ?? keyLine(1) };
-    return ClosedCluster.run({ brokers: [ENCRYPTING], mounted }, async (it) => {
+    return withClosedCluster({ brokers: [ENCRYPTING], mounted }, async (it) => {
       const run = new Run(it, files, seed);
       const older = [run.addOlderGroup(), run.addOlderGroup()];
       await run.restart(older);

@@ -1,4 +1,5 @@
 /** Quotas of users and topics, on every way to a broker. */
+
 import { describe, expect, test } from 'vitest';
 import { Admin, Consumer } from '../client/mod.ts';
 import type { Quota } from '../protocol/bodies/mod.ts';
@@ -11,8 +12,11 @@ import {
 } from '../protocol/mod.ts';
 import { RemotingClient } from '../remoting/mod.ts';
 import { codeOf, message, receive, send } from '../simulation/clusters/proxied-cluster.ts';
+import { NAME_SERVER } from '../simulation/clusters/specs.ts';
+import { ADMIN } from './cluster/spec.ts';
 import { pullHeader } from './fakes/broker-world.ts';
-import { ADMIN, ClosedCluster, NAME_SERVER } from './fakes/closed-cluster.ts';
+import type { ClosedCluster } from './fakes/closed-cluster.ts';
+import { withClosedCluster } from './fakes/closed-cluster.ts';
 
 const { SUCCESS, FLOW_CONTROL } = responseCodes;
 const SEND = { a: 'shop', b: 'orders', c: 'TBW102', d: '1', e: '0', f: '0', g: '1', h: '0' };
@@ -38,7 +42,7 @@ const sends: Readonly<Record<string, Way>> = {
   'the fast path': remoting(single, 1),
   'the ordinary path': remoting({ ...single, fields: { ...SEND, l: '3' } }, 1),
   batches: remoting({ code: 320, fields: SEND, body: encodeBatch([ITEM, ITEM, ITEM]) }, 3),
-  "the proxy's remoting": remoting(single, 1, 'proxy:8080'),
+  "the proxy's remoting": remoting(single, 1, 'proxy0:8080'),
   async gRPC(cluster, user) {
     const client = await cluster.grpcClient(user);
     return async () => {
@@ -63,7 +67,7 @@ const pull = { code: PULL_MESSAGE.code, fields: PULL_MESSAGE.request.encode(pull
 const receives: Readonly<Record<string, Way>> = {
   pulls: remoting(pull, 2),
   peeks: remoting({ code: PEEK_MESSAGE.code, fields: PEEK_MESSAGE.request.encode(asked) }, 2),
-  "the proxy's remoting": remoting(pull, 2, 'proxy:8080'),
+  "the proxy's remoting": remoting(pull, 2, 'proxy0:8080'),
   async gRPC(cluster, user) {
     const client = await cluster.grpcClient(user);
     return async () => (await receive(client, { batchSize: 2 })).length;
@@ -114,7 +118,7 @@ describe.each(['user', 'topic'])('the quota of a %s', (of) => {
     ['sendMessages', sends],
     ['receiveMessages', receives],
   ])('%s holds on every way, until it is removed', (name, ways) =>
-    ClosedCluster.run({}, async (cluster) => {
+    withClosedCluster({}, async (cluster) => {
       const shop = await cluster.addUser('shop', 'Allow All *');
       await setQuota(cluster, of, {});
       await fill(cluster);
@@ -129,7 +133,7 @@ describe.each(['user', 'topic'])('the quota of a %s', (of) => {
   );
 
   test('counts bytes, holds after a failover, and does not limit what is not its own', () =>
-    ClosedCluster.run({}, async (cluster) => {
+    withClosedCluster({}, async (cluster) => {
       const shop = await cluster.addUser('shop', 'Allow All *');
       await setQuota(cluster, of, { sendBytes: 10 * BODY.length, receiveBytes: 1 });
       cluster.masterHost.crash();
@@ -147,7 +151,7 @@ describe.each(['user', 'topic'])('the quota of a %s', (of) => {
 });
 
 test('a consumer above its quota gets all messages, only later', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     const credentials = await cluster.addUser('shop', 'Allow All *');
     await setQuota(cluster, 'user', { receiveMessages: 50 });
     await fill(cluster);
@@ -166,11 +170,11 @@ test('a consumer above its quota gets all messages, only later', () =>
   }));
 
 test('a user has at most its quota of connections to each server, and a stranger uses none', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     const shop = await cluster.addUser('shop', 'Allow All *');
     await setQuota(cluster, 'user', { connections: 2 });
     const runtime = cluster.runtimeOf(shop);
-    for (const address of [cluster.master, 'proxy:8080']) {
+    for (const address of [cluster.master, 'proxy0:8080']) {
       await cluster.send({ ...shop, secretKey: 'wrong' }, 'orders', address);
       const clients = Array.from({ length: 3 }, () => new RemotingClient(runtime));
       const codes: number[] = [];
@@ -196,7 +200,7 @@ test('a user has at most its quota of connections to each server, and a stranger
   }));
 
 test('a client that opens a connection for each request stays within its quota of connections', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     const shop = await cluster.addUser('shop', 'Allow All *');
     await setQuota(cluster, 'user', { connections: 2 });
     const outcomes = new Set<string>();
@@ -209,7 +213,7 @@ test('a client that opens a connection for each request stays within its quota o
   }));
 
 test('a refused message uses no quota', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     await setQuota(cluster, 'topic', { sendBytes: 1000 });
     const large = await cluster.call(ADMIN, { ...single, body: Buffer.alloc(50_000) });
     const reply = await cluster.call(ADMIN, { ...single, code: 325, body: Buffer.alloc(50_000) });
@@ -218,7 +222,7 @@ test('a refused message uses no quota', () =>
   }));
 
 test('a recall counts as a send', () =>
-  ClosedCluster.run({ brokers: ['recallMessageEnable=true'] }, async (cluster) => {
+  withClosedCluster({ brokers: ['recallMessageEnable=true'] }, async (cluster) => {
     const shop = await cluster.addUser('shop', 'Allow All *');
     await setQuota(cluster, 'user', { sendMessages: 1 });
     const timeMs = cluster.plain.clock.wallMs() + 60_000;
@@ -238,7 +242,7 @@ test('a recall counts as a send', () =>
   }));
 
 test('a wrong quota is refused with what would be right', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     await cluster.addUser('shop');
     await expect(setQuota(cluster, 'user', { sendBytes: -1 })).rejects.toThrow('0 for no limit');
     await expect(setQuota(cluster, 'topic', { sendBytes: 0.5 })).rejects.toThrow('a whole number');

@@ -1,15 +1,18 @@
 /** Searches in pages and deletions of lists, through the client, in a cluster with access rules. */
+
 import { expect, test } from 'vitest';
 import { DirectAdmin, type MessagePage, MessageSearch, Producer } from '../client/mod.ts';
 import { responseCodes } from '../protocol/mod.ts';
-import { ADMIN, ClosedCluster, NAME_SERVER } from './fakes/closed-cluster.ts';
+import { NAME_SERVER } from '../simulation/clusters/specs.ts';
+import { ADMIN } from './cluster/spec.ts';
+import { withClosedCluster } from './fakes/closed-cluster.ts';
 
 const LIMITS = { connectTimeoutMs: 3000, callTimeoutMs: 30_000, connectionsMax: 4 };
 const QUERY_MESSAGE = 12;
 
 test('pages by key and by tag have each message of each broker group once', () =>
-  ClosedCluster.run({}, async (cluster) => {
-    await cluster.addGroup('other');
+  withClosedCluster({}, async (cluster) => {
+    await cluster.startGroup('other');
     await cluster.send(ADMIN, 'parcels');
     await cluster.send(ADMIN, 'parcels', 'other:10911');
     await cluster.sleep(2000);
@@ -70,7 +73,7 @@ test('pages by key and by tag have each message of each broker group once', () =
   }));
 
 test('a list is deleted on all replicas, and only if all its names may be', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     const names = Array.from({ length: 70 }, (_, n) => `old${n}`);
     for (const name of names) await cluster.send(ADMIN, name);
     await using admin = DirectAdmin.start(cluster.runtimeOf(ADMIN), LIMITS);

@@ -1,4 +1,5 @@
 /** A change of users or rules reaches every broker group. */
+
 import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { changeUsers, lookUpMasters } from '../admin/mod.ts';
@@ -10,9 +11,12 @@ import { liveAccess } from '../operator/admin/mod.ts';
 import { brokerRequests } from '../protocol/mod.ts';
 import { replaceFile } from '../runtime/mod.ts';
 import { STORE } from '../simulation/clusters/servers.ts';
+import { NAME_SERVER } from '../simulation/clusters/specs.ts';
 import { Prng } from '../simulation/core/prng.ts';
 import type { Host } from '../simulation/host.ts';
-import { ADMIN, ClosedCluster, NAME_SERVER, SERVERS } from './fakes/closed-cluster.ts';
+import { ADMIN, SERVERS } from './cluster/spec.ts';
+import type { ClosedCluster } from './fakes/closed-cluster.ts';
+import { withClosedCluster } from './fakes/closed-cluster.ts';
 import { FakeInvocation } from './fakes/invocation.ts';
 import { byForm, firstSeed } from './form.ts';
 import { Scratch } from './processes/scratch.ts';
@@ -60,9 +64,9 @@ async function upgrade(it: ClosedCluster, hosts: Host[], usersOf: (host: Host) =
 }
 
 test('a command names the group that is down, which never admits the deleted user again', () =>
-  ClosedCluster.run({}, async (it) => {
+  withClosedCluster({}, async (it) => {
     const shop = await it.addUser('shop', 'Allow Pub Topic:orders');
-    const other = await it.addGroup('other');
+    const other = await it.startGroup('other');
     const terminal = terminalOf(it);
     const remove = () => commands.remove(terminal, { user: 'shop' }, agree);
     const forget = () => commands.forgetGroup(terminal, { group: 'other' });
@@ -88,8 +92,8 @@ test('a command names the group that is down, which never admits the deleted use
   }));
 
 test('a group with elections that was down does not admit a deleted user while it comes back', () =>
-  ClosedCluster.run({}, async (it) => {
-    const other = await it.addGroup('other');
+  withClosedCluster({}, async (it) => {
+    const other = await it.startGroup('other');
     const shop = await it.addUser('shop', 'Allow Pub Topic:orders');
     await it.users.updateUser(addressOf(other), 'shop', {});
     for (const host of it.brokerHosts) host.kill();
@@ -108,8 +112,8 @@ test('a group with elections that was down does not admit a deleted user while i
   }));
 
 test('a script may repeat each change on each group', () =>
-  ClosedCluster.run({}, async (it) => {
-    const addresses = [it.master, addressOf(await it.addGroup('other'))];
+  withClosedCluster({}, async (it) => {
+    const addresses = [it.master, addressOf(await it.startGroup('other'))];
     const { users } = it;
     for (const at of addresses) await users.createUser(at, 'shop', { password: 'one' });
     await expect(users.createUser(it.master, 'shop', { password: 'two' })).rejects.toThrow(
@@ -123,14 +127,18 @@ test('a script may repeat each change on each group', () =>
   }));
 
 test('a slave without a master follows, and a new group gets more users than one answer holds', () =>
-  ClosedCluster.run({}, async (it) => {
+  withClosedCluster({}, async (it) => {
     const rules = Array.from(
       { length: 1000 },
       (_, at) => `Allow Pub Topic:${'t'.repeat(100)}${at}`,
     );
     for (const name of ['one', 'two', 'three']) await it.addUser(name, ...rules);
-    const master = await it.addGroup('pair');
-    const slave = await it.addGroup('slave', ['brokerName=pair', 'brokerId=1', 'brokerRole=SLAVE']);
+    const master = await it.startGroup('pair');
+    const slave = await it.startGroup('slave', [
+      'brokerName=pair',
+      'brokerId=1',
+      'brokerRole=SLAVE',
+    ]);
     master.kill();
     await it.users.deleteUser(it.master, 'one');
     await it.sleep(5000);
@@ -138,7 +146,7 @@ test('a slave without a master follows, and a new group gets more users than one
   }));
 
 test('a broker that checks less, or is of another cluster, neither gives nor gets users', () =>
-  ClosedCluster.run({}, async (it) => {
+  withClosedCluster({}, async (it) => {
     await it.addUser('shop');
     const kinds = {
       open: ['authenticationEnabled=false', 'authorizationEnabled=false'],
@@ -147,7 +155,7 @@ test('a broker that checks less, or is of another cluster, neither gives nor get
       foreign: ['brokerClusterName=foreign'],
     };
     for (const [name, settings] of Object.entries(kinds)) {
-      const host = await it.addGroup(name, settings);
+      const host = await it.startGroup(name, settings);
       await it.users.createUser(addressOf(host), name, { password: 'p' });
       await it.sleep(3000);
       expect(await usersAt(it, host)).toEqual({ [name]: ['p'] });
@@ -161,15 +169,15 @@ test('a broker that checks less, or is of another cluster, neither gives nor get
   }));
 
 test('an upgrade neither spreads nor loses users that differ, and a new group gets the others', () =>
-  ClosedCluster.run({}, async (it) => {
-    const [x, y] = [await it.addGroup('x', OLD), await it.addGroup('y', OLD)];
+  withClosedCluster({}, async (it) => {
+    const [x, y] = [await it.startGroup('x', OLD), await it.startGroup('y', OLD)];
     await upgrade(it, [x, y], ({ name }) => ({
       same: older('*'),
       differs: older(`Topic:${name}`),
       [name]: older('*'),
     }));
     await it.users.updateUser(addressOf(x), 'differs', { password: 'q' });
-    const z = await it.addGroup('z', OLD);
+    const z = await it.startGroup('z', OLD);
     await using operator = liveAccess(it.plain);
     const signed = operator.as({ credentials: SERVERS });
     expect(await signed.copyMetadata({ from: addressOf(x), to: addressOf(z) })).toHaveProperty(
@@ -200,20 +208,20 @@ test('an upgrade neither spreads nor loses users that differ, and a new group ge
   }));
 
 test('the initial password does not come back from a group that has missed its change', () =>
-  ClosedCluster.run({}, async (it) => {
-    const [x, y] = [await it.addGroup('x', OLD), await it.addGroup('y', OLD)];
+  withClosedCluster({}, async (it) => {
+    const [x, y] = [await it.startGroup('x', OLD), await it.startGroup('y', OLD)];
     await upgrade(it, [x, y], (host) =>
       host === y ? { admin: CHANGED_ADMIN } : { a: older('*') },
     );
     await it.users.updateUser(addressOf(x), 'admin', { quota: { connections: 99 } });
-    for (const host of [y, await it.addGroup('z', OLD)]) {
+    for (const host of [y, await it.startGroup('z', OLD)]) {
       await expect(it.users.users(addressOf(host))).rejects.toThrow('Cannot sign in');
     }
   }));
 
 test('a user changes its own password, also if the copy comes before the command', () =>
-  ClosedCluster.run({}, async (it) => {
-    await it.addGroup('other');
+  withClosedCluster({}, async (it) => {
+    await it.startGroup('other');
     const reached = await withConnection(terminalOf(it), async (connection) =>
       changeUsers(await lookUpMasters(connection), async (address) => {
         if (address !== it.master) await it.sleep(3000);
@@ -232,9 +240,9 @@ const seeds = Array.from(
 );
 
 test.each(seeds)('groups agree after crashes, restores, new disks and failovers: seed %i', (seed) =>
-  ClosedCluster.run({}, async (it) => {
+  withClosedCluster({}, async (it) => {
     const prng = new Prng(seed);
-    const hosts = [await it.addGroup('g0')];
+    const hosts = [await it.startGroup('g0')];
     const backups = new Map<Host, ReturnType<Host['snapshot']>>();
     const expected: Record<string, string[]> = {};
     const faults: ((host: Host) => unknown)[] = [
@@ -243,7 +251,7 @@ test.each(seeds)('groups agree after crashes, restores, new disks and failovers:
       (host) => replaceDisk(host, backups.get(host)),
       (host) => backups.set(host, host.snapshot()),
       (host) => (host.wallClock.offsetMs = (prng.below(3) - 1) * 3_600_000),
-      async () => hosts.push(await it.addGroup(`g${hosts.length}`)),
+      async () => hosts.push(await it.startGroup(`g${hosts.length}`)),
       async () => {
         const { masterHost } = it;
         masterHost.kill();
@@ -271,9 +279,9 @@ test.each(seeds)('groups agree after crashes, restores, new disks and failovers:
 );
 
 test.each(seeds)('older users reach groups that begin while others are down: seed %i', (seed) =>
-  ClosedCluster.run({}, async (it) => {
+  withClosedCluster({}, async (it) => {
     const prng = new Prng(seed);
-    const hosts = [await it.addGroup('g0', OLD), await it.addGroup('g1', OLD)];
+    const hosts = [await it.startGroup('g0', OLD), await it.startGroup('g1', OLD)];
     await upgrade(it, hosts, () => ({
       admin: CHANGED_ADMIN,
       kept: older('*'),
@@ -287,7 +295,7 @@ test.each(seeds)('older users reach groups that begin while others are down: see
     for (let step = byForm({ quick: 2, gate: 6, search: 10 }); step > 0; step--) {
       const down = prng.below(3) === 0 ? [...hosts] : [prng.pick(hosts)];
       for (const host of down) host.crash();
-      const added = await it.addGroup(`g${hosts.length}`, OLD);
+      const added = await it.startGroup(`g${hosts.length}`, OLD);
       if (down.length < hosts.length) await check(added);
       hosts.push(added);
       await it.send(SERVERS, 'orders', addressOf(added));

@@ -1,4 +1,5 @@
 /** Clients go on through changes of the primary, whichever site's name servers or proxies they use. */
+
 import { expect, test } from 'vitest';
 import { applyPromotion, previewPromotion, switchOver } from '../admin/mod.ts';
 import { Consumer, Producer } from '../client/mod.ts';
@@ -6,16 +7,19 @@ import { subscriptionGroupConfig } from '../protocol/bodies/mod.ts';
 import { sleep } from '../runtime/mod.ts';
 import { GrpcClient } from '../simulation/clients/grpc-client.ts';
 import * as grpc from '../simulation/clusters/proxied-cluster.ts';
-import { ADMIN, signedMetadata } from './fakes/closed-cluster.ts';
-import { SitePair } from './fakes/site-pair.ts';
+import { serversOf } from './cluster/running-cluster.ts';
+import { ADMIN } from './cluster/spec.ts';
+import { signedMetadata } from './fakes/closed-cluster.ts';
+import type { SitePair } from './fakes/site-pair.ts';
+import { type PairOptions, startSites } from './fakes/site-pair.ts';
 
 const topic = grpc.TOPIC.name;
 
 async function runPair(
-  options: Parameters<typeof SitePair.start>[0],
+  options: PairOptions,
   body: (pair: SitePair, wait: (ms: number) => Promise<void>) => Promise<void>,
 ): Promise<void> {
-  const pair = await SitePair.start(options);
+  const pair = await startSites(options);
   const wait = (ms: number) => sleep(pair.runtime.clock, ms);
   pair.startProxy('east');
   pair.startProxy('west');
@@ -29,11 +33,11 @@ async function runPair(
 
 test('no send fails in a switchover, and consumers get all in order, also after a promotion', () =>
   runPair({}, async (pair, wait) => {
-    const entries = ['east-names:9876', 'west-names:9876', 'east-proxy:8080', 'west-proxy:8080'];
-    const producers = entries.map((nameServers) => Producer.start(pair.runtime, { nameServers }));
+    const entries = ['names0:9876', 'west-names0:9876', 'east-proxy:8080', 'west-proxy:8080'];
+    const producers = entries.map((nameServers) => Producer.start(pair.asAdmin, { nameServers }));
     const received = entries.map((): string[] => []);
     for (const [at, nameServers] of entries.entries()) {
-      await Consumer.start(pair.runtime, {
+      await Consumer.start(pair.asAdmin, {
         nameServers,
         group: `group-${at}`,
         subscriptions: { [topic]: '*' },
@@ -56,7 +60,7 @@ test('no send fails in a switchover, and consumers get all in order, also after 
     };
     await sendSome('before');
     await Promise.all([sendSome('switchover'), switchOver(pair.connect('west'))]);
-    pair.hosts.get('west-a')?.kill();
+    pair.server('west-a').kill();
     const east = pair.connect('east');
     await applyPromotion(east, await previewPromotion(east));
     await wait(21_000);
@@ -111,7 +115,7 @@ test('groups that are at different sites share their users, and a standby takes 
     await create('east-a');
     await create('west-b');
     await wait(3000);
-    for (const broker of pair.brokers.keys()) {
+    for (const { name: broker } of serversOf(pair, 'broker')) {
       const answer = await pair.clientOf(broker).ask('AUTH_LIST_USER', {});
       expect(new Set(String(answer?.body).match(/\w+st-\w/g))).toEqual(
         new Set(['east-a', 'west-b']),

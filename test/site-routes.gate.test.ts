@@ -3,19 +3,21 @@ import { applyPromotion, previewPromotion } from '../admin/mod.ts';
 import { brokerRequests, JAVA, versionNumber } from '../protocol/mod.ts';
 import { NameServerClient, RemotingClient } from '../remoting/mod.ts';
 import type { Random } from '../runtime/mod.ts';
-import { type SiteName, SitePair } from './fakes/site-pair.ts';
+import { type Site } from './cluster/spec.ts';
+import type { SitePair } from './fakes/site-pair.ts';
+import { startSites } from './fakes/site-pair.ts';
 import { StaticTopic } from './fakes/static-topic.ts';
 
 /** The masters in the route of a site, after some time. */
-async function routeAt(pair: SitePair, site: SiteName, afterMs: number) {
+async function routeAt(pair: SitePair, site: Site, afterMs: number) {
   await pair.simulation.run(afterMs);
   const route = await pair.simulation.settle(pair.connect(site).admin.findRoute('orders'));
   return route?.brokers.map(({ addresses }) => nameOf(pair, addresses.get(0) ?? '')).sort();
 }
 
-function nameOf({ hosts }: SitePair, address: string): string {
+function nameOf({ servers }: SitePair, address: string): string {
   const [host = ''] = address.split(':');
-  return [...hosts.values()].find((one) => one.address === host)?.name ?? host;
+  return servers.find((one) => one.host.address === host)?.name ?? host;
 }
 
 function promoteWest(pair: SitePair): Promise<void> {
@@ -24,13 +26,13 @@ function promoteWest(pair: SitePair): Promise<void> {
 }
 
 test('a site that starts without its link leads clients to where the other one last answered', async () => {
-  const pair = await SitePair.start({ west: ['otherSiteAddr=east0:10911;east-a:10911'] });
+  const pair = await startSites({ west: ['otherSiteAddr=controller0:10911;east-a:10911'] });
   await pair.send('east-a');
   await pair.simulation.run(1000);
   pair.simulation.network.partition('east-a', 'west-a');
-  pair.hosts.get('west-names')?.kill();
+  pair.server('west-names0').kill();
   pair.startBroker('west', 'a');
-  pair.hosts.get('west-names')?.restart();
+  pair.server('west-names0').restart();
   expect(await routeAt(pair, 'west', 4000)).toEqual(['east-a']);
   await promoteWest(pair);
   expect(await routeAt(pair, 'west', 100)).toEqual(['west-a']);
@@ -39,25 +41,25 @@ test('a site that starts without its link leads clients to where the other one l
 });
 
 test('a name server that has lost a group leads to the other site, if that may serve it', async () => {
-  const pair = await SitePair.start({ groups: ['a', 'b'] });
+  const pair = await startSites({ groups: ['a', 'b'] });
   for (const name of ['east-a', 'east-b']) await pair.send(name);
   await pair.simulation.run(2000);
-  pair.hosts.get('west-b')?.kill();
+  pair.server('west-b').kill();
   expect(await routeAt(pair, 'west', 500)).toEqual(['east-a', 'east-b']);
   pair.startBroker('west', 'b');
   expect(await routeAt(pair, 'west', 2000)).toEqual(['east-a', 'east-b']);
-  pair.hosts.get('east-b')?.kill();
+  pair.server('east-b').kill();
   expect(await routeAt(pair, 'east', 500)).toEqual(['east-a']);
-  pair.hosts.get('east-a')?.kill();
+  pair.server('east-a').kill();
   expect(await routeAt(pair, 'east', 500)).toBeUndefined();
   expect(await routeAt(pair, 'east', 16_000)).toEqual(['west-a', 'west-b']);
 });
 
 const BLIND_SITES: Record<string, (pair: SitePair) => void> = {
   'has lost its link': ({ simulation }) => simulation.network.partition('east-a', 'west-a'),
-  'has lost its brokers': ({ hosts }) => hosts.get('west-a')?.kill(),
+  'has lost its brokers': (pair) => pair.server('west-a').kill(),
   'is far behind': (pair) => {
-    pair.brokers.get('west-a')?.follow({ otherSiteBytesPerSecond: 100 });
+    pair.server('west-a').running.broker?.follow({ otherSiteBytesPerSecond: 100 });
     for (let count = 0; count < 9; count++) {
       void pair.clientOf('east-a').send('orders', '.'.repeat(30_000));
     }
@@ -67,12 +69,12 @@ const BLIND_SITES: Record<string, (pair: SitePair) => void> = {
 test.each(Object.entries(BLIND_SITES))(
   'clients leave the name server of a standby that %s, unless they come back',
   async (_, lose) => {
-    const pair = await SitePair.start({ west: ['otherSiteAddr=east0:10911;east-a:10911'] });
+    const pair = await startSites({ west: ['otherSiteAddr=controller0:10911;east-a:10911'] });
     const { runtime, simulation } = pair;
     await pair.send('east-a');
     const remoting = new RemotingClient(runtime);
     const first = Object.assign(Object.create(runtime.random) as Random, { below: () => 0 });
-    const ours = new NameServerClient(remoting, first, ['west-names:9876', 'east-names:9876']);
+    const ours = new NameServerClient(remoting, first, ['west-names0:9876', 'names0:9876']);
     /** The standby's routes have the name from `otherSiteAddr`, and the primary's an IP address. */
     const lookUp = async (): Promise<boolean> => {
       const route = await simulation.settle(ours.findRouteData('orders'));
@@ -81,7 +83,7 @@ test.each(Object.entries(BLIND_SITES))(
     /** A client of RocketMQ stays with a name server as long as its connection does. */
     const staysConnected = async (): Promise<boolean> => {
       await simulation.run(2000);
-      return remoting.connected.includes('west-names:9876');
+      return remoting.connected.includes('west-names0:9876');
     };
     await simulation.run(1000);
     expect([await lookUp(), await lookUp()]).toEqual([true, true]);
@@ -105,7 +107,7 @@ test.each(Object.entries(BLIND_SITES))(
 );
 
 test('a standby that registers at both sites does not replace the master', async () => {
-  const pair = await SitePair.start({ west: ['namesrvAddr=east-names:9876;west-names:9876'] });
+  const pair = await startSites({ west: ['namesrvAddr=names0:9876;west-names0:9876'] });
   await pair.send('east-a');
   await pair.simulation.run(1000);
   const { brokers } = await pair.simulation.settle(pair.connect('east').admin.clusterInfo());
@@ -114,7 +116,7 @@ test('a standby that registers at both sites does not replace the master', async
 });
 
 test('a standby tells no offset, and gives an old client no answer that it would misread', async () => {
-  const pair = await SitePair.start();
+  const pair = await startSites();
   const client = new RemotingClient(pair.runtime);
   const { code } = brokerRequests.QUERY_CONSUMER_OFFSET;
   const fields = { consumerGroup: 'billing', topic: 'orders', queueId: '0' };
@@ -129,18 +131,20 @@ test('a standby tells no offset, and gives an old client no answer that it would
 });
 
 test('the routes of a standby follow a new address of the primary', async () => {
-  const pair = await SitePair.start({ east: ['groupListenPort=10913'] });
+  const pair = await startSites({ east: ['groupListenPort=10913'] });
   await pair.send('east-a');
   await pair.simulation.run(500);
-  pair.brokers.get('west-a')?.follow({ otherSiteAddr: [{ host: 'east-a', port: 10_913 }] });
+  pair
+    .server('west-a')
+    .running.broker?.follow({ otherSiteAddr: [{ host: 'east-a', port: 10_913 }] });
   await pair.simulation.run(1000);
   const route = await pair.simulation.settle(pair.connect('west').admin.findRoute('orders'));
   expect(route?.brokers[0]?.addresses.get(0)).toBe('east-a:10913');
 });
 
 test('a static topic reads its earlier part from a group that has changed sites', async () => {
-  const pair = await SitePair.start({ groups: ['a', 'b'] });
-  const topic = new StaticTopic(pair.simulation, []);
+  const pair = await startSites({ groups: ['a', 'b'] });
+  const topic = new StaticTopic(pair);
   topic.hostOf = (group) => `east-${group}`;
   await topic.create('a');
   await pair.send('east-a', 'early');

@@ -1,9 +1,12 @@
 /** The survey of a cluster with a proxy, and of one with TLS and users. */
+
 import { expect, test } from 'vitest';
 import { connect, findProblems, Surveyor } from '../admin/mod.ts';
 import type { Runtime } from '../runtime/mod.ts';
 import * as grpc from '../simulation/clusters/proxied-cluster.ts';
-import { ADMIN, ClosedCluster, ENFORCED_TLS, NAME_SERVER } from './fakes/closed-cluster.ts';
+import { NAME_SERVER } from '../simulation/clusters/specs.ts';
+import { ADMIN } from './cluster/spec.ts';
+import { ENFORCED_TLS, withClosedCluster } from './fakes/closed-cluster.ts';
 
 const SIMPLE_CONSUMER = 3;
 
@@ -15,7 +18,7 @@ async function survey(runtime: Runtime) {
 }
 
 test('gRPC consumers are members, and a message is lag until it is acknowledged', () =>
-  grpc.ProxiedCluster.run({ brokers: 2 }, async (cluster, client) => {
+  grpc.withProxiedCluster({ brokers: 2 }, async (cluster, client) => {
     const subscription = { group: grpc.GROUP, subscriptions: [{ topic: grpc.TOPIC }] };
     const settings = { clientType: SIMPLE_CONSUMER, subscription };
     for (const member of [client, await cluster.connect('other')]) {
@@ -33,7 +36,7 @@ test('gRPC consumers are members, and a message is lag until it is acknowledged'
   }));
 
 test('a closed cluster is read by its administrator, and a stranger is told why not', () =>
-  ClosedCluster.run({ all: ENFORCED_TLS }, async (cluster) => {
+  withClosedCluster({ all: ENFORCED_TLS }, async (cluster) => {
     const allowed = await survey(cluster.runtimeOf(ADMIN));
     expect(findProblems(allowed)).toEqual([]);
     expect(allowed.topology.events.at(-1)).toMatchObject({ kind: 'elected', isRecorded: true });

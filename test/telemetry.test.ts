@@ -5,15 +5,16 @@ import { applyResend, connect, previewResend } from '../admin/mod.ts';
 import { brokerRequests, encodeBatch, formatProperty } from '../protocol/mod.ts';
 import type { GrpcClient } from '../simulation/clients/grpc-client.ts';
 import { SimulatedCollector, traceParentOf } from '../simulation/clusters/collector.ts';
+import type { ProxiedCluster } from '../simulation/clusters/proxied-cluster.ts';
 import {
   ack,
   GROUP,
   message,
-  ProxiedCluster,
   pull,
   receive,
   send,
   TOPIC,
+  withProxiedCluster,
 } from '../simulation/clusters/proxied-cluster.ts';
 import { controllerProgram } from '../simulation/clusters/servers.ts';
 import { Simulation } from '../simulation/mod.ts';
@@ -41,7 +42,7 @@ class World {
       // Spans that wait for one sync of the disk end in no fixed order.
       brokerSettings: [...shared, 'flushDiskType=ASYNC_FLUSH', ...ofBroker],
     };
-    return ProxiedCluster.run(options, (cluster, client) => body(new World(cluster, client)));
+    return withProxiedCluster(options, (cluster, client) => body(new World(cluster, client)));
   }
 
   /** The spans of a trace so far. All are children of the sender's span. */
@@ -121,7 +122,7 @@ test('remoting: one trace through a delay, a retry, a dead letter and its resend
       'gantry.retries': 1,
     });
     expect(spans[6]?.attributes['messaging.consumer.group.name']).toBe('billing');
-    await using connection = connect(world.cluster.runtime, { nameServers: ['names:9876'] });
+    await using connection = connect(world.cluster.runtime, { nameServers: ['names0:9876'] });
     const preview = await previewResend(connection, GROUP.name, {});
     for await (const { outcome } of applyResend(connection, preview)) expect(outcome).toBe('sent');
     expect((await world.namesOf(1)).at(-1)).toBe('store orders');

@@ -1,6 +1,9 @@
 /** The limits of a tenant on several broker groups. */
+
 import { expect, test } from 'vitest';
-import { ADMIN, ClosedCluster } from './fakes/closed-cluster.ts';
+import { ADMIN } from './cluster/spec.ts';
+import type { ClosedCluster } from './fakes/closed-cluster.ts';
+import { withClosedCluster } from './fakes/closed-cluster.ts';
 import { countAccepted, LimitedTenant } from './teams/limited-tenant.ts';
 
 const OTHER = 'other:10911';
@@ -24,9 +27,9 @@ async function offer(
 }
 
 test('a rate holds for the cluster, wherever the load is', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     const alpha = await new LimitedTenant(cluster).create({ sendMessages: RATE });
-    const other = await cluster.addGroup('other');
+    const other = await cluster.startGroup('other');
     const send = (at: string) => cluster.send(alpha.user, 'alpha-main', at);
     const both = [cluster.master, OTHER];
     const first = await offer(cluster, send, both, SETTLED_SECONDS);
@@ -42,7 +45,7 @@ test('a rate holds for the cluster, wherever the load is', () =>
   }));
 
 test('reads at a slave share the rate with its master', () =>
-  ClosedCluster.run({ brokers: ['slaveReadEnable=true'] }, async (cluster) => {
+  withClosedCluster({ brokers: ['slaveReadEnable=true'] }, async (cluster) => {
     const alpha = await new LimitedTenant(cluster).create({ receiveMessages: RATE });
     await alpha.send();
     const pull = (at: string) => alpha.ask('PULL_MESSAGE', { at });
@@ -53,7 +56,7 @@ test('reads at a slave share the rate with its master', () =>
   }));
 
 test('a new broker group takes what a tenant above its limits has, and no more', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     const alpha = new LimitedTenant(cluster);
     const { user } = alpha;
     alpha.user = ADMIN;
@@ -66,7 +69,7 @@ test('a new broker group takes what a tenant above its limits has, and no more',
     };
     await createAll(cluster.master);
     await alpha.create({ topics: 1, queues: 1, groups: 1 });
-    await cluster.addGroup('other');
+    await cluster.startGroup('other');
     await expect(alpha.setTopic('alpha-3', 1, { at: OTHER })).rejects.toThrow('uses 2 topics');
     await createAll(OTHER);
     await expect(alpha.setTopic('alpha-1', 5, { at: OTHER })).rejects.toThrow('uses 8 queues');
@@ -89,9 +92,9 @@ test('a new broker group takes what a tenant above its limits has, and no more',
   }));
 
 test('groups add up their use, and each has the whole limit while they are cut off', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     const alpha = await new LimitedTenant(cluster).create({ timers: 5 });
-    await cluster.addGroup('other');
+    await cluster.startGroup('other');
     const delay = (at: string) => alpha.send({ at, properties: { DELAY: 18 } });
     const fill = () => countAccepted('limit timers', () => delay(OTHER));
     for (let count = 0; count < 3; count++) await delay(cluster.master);

@@ -41,7 +41,7 @@ test.each(SEEDS)('a greedy tenant takes nothing from a quiet one: seed %i', (see
     await world.fill();
     await cluster.sleep(20_000);
     await quiet.send();
-    for (const { store } of cluster.brokers.values()) expect(store.minOffset).toBe(0);
+    expect(cluster.brokers.map(({ store }) => store.minOffset)).toEqual([0, 0]);
     expect(world.countIn('alpha-main')).toBeGreaterThanOrEqual(world.promised);
     await greedy.require('PULL_MESSAGE');
     expect((await world.pop('alpha-last')).remark).toBe('FOUND');
@@ -51,7 +51,7 @@ test.each(SEEDS)('a greedy tenant takes nothing from a quiet one: seed %i', (see
     // A full master may refuse the last sends, or hand over.
     await world.fillWithoutTenant(0.93).catch(() => undefined);
     await cluster.sleep(5000);
-    const stores = Array.from(cluster.brokers.values(), ({ store }) => store);
+    const stores = cluster.brokers.map(({ store }) => store);
     expect(stores.some(({ isFull }) => isFull)).toBe(true);
     expect(stores.map(({ minOffset }) => minOffset)).toEqual([0, 0]);
   }),

@@ -1,19 +1,20 @@
 /** What a tenant causes later, or outside of its topics, takes nothing from the others. */
+
 import { expect, test } from 'vitest';
-import type { Broker } from '../broker/mod.ts';
-import { ADMIN, ClosedCluster } from './fakes/closed-cluster.ts';
+import { ADMIN } from './cluster/spec.ts';
+import type { ClosedCluster } from './fakes/closed-cluster.ts';
+import { withClosedCluster } from './fakes/closed-cluster.ts';
 import { countAccepted, LimitedTenant } from './teams/limited-tenant.ts';
 import { BROKER_SETTINGS } from './teams/team.ts';
 
 const topic = 'alpha-main';
-const storeOf = (cluster: ClosedCluster) =>
-  (cluster.brokers.get(cluster.masterHost) as Broker).store;
+const storeOf = (cluster: ClosedCluster) => cluster.masterBroker.store;
 
 const withTenants = (
   { brokers = [], ...more }: { brokers?: string[]; diskBytes?: number },
   run: (cluster: ClosedCluster, alpha: LimitedTenant, beta: LimitedTenant) => Promise<void>,
 ) =>
-  ClosedCluster.run({ ...more, brokers: [...BROKER_SETTINGS, ...brokers] }, async (cluster) =>
+  withClosedCluster({ ...more, brokers: [...BROKER_SETTINGS, ...brokers] }, async (cluster) =>
     run(
       cluster,
       await new LimitedTenant(cluster).create(),

@@ -1,6 +1,6 @@
 /** The limits of a tenant on one broker group. */
+
 import { expect, test } from 'vitest';
-import type { Broker } from '../broker/mod.ts';
 import { DirectAdmin } from '../client/mod.ts';
 import { lockAnswer, subscriptionGroupTable, topicConfigTable } from '../protocol/bodies/mod.ts';
 import {
@@ -10,7 +10,9 @@ import {
   SCHEDULE_TOPIC,
   TIMER_TOPIC,
 } from '../protocol/mod.ts';
-import { ADMIN, ClosedCluster } from './fakes/closed-cluster.ts';
+import { ADMIN } from './cluster/spec.ts';
+import type { ClosedCluster } from './fakes/closed-cluster.ts';
+import { withClosedCluster } from './fakes/closed-cluster.ts';
 import { type Changes, countAccepted, LimitedTenant } from './teams/limited-tenant.ts';
 import { isForTeams } from './teams/requests.ts';
 import { Application, BROKER_SETTINGS, FEATURES } from './teams/team.ts';
@@ -20,8 +22,7 @@ const NAMES = (Object.keys(brokerRequests) as (keyof typeof brokerRequests)[]).f
   (name) => isForTeams(name, brokerRequests[name]) && !/DELETE|UNREGISTER|UNLOCK/.test(name),
 );
 
-const storeOf = (cluster: ClosedCluster) =>
-  (cluster.brokers.get(cluster.masterHost) as Broker).store;
+const storeOf = (cluster: ClosedCluster) => cluster.masterBroker.store;
 
 /** Read from the log, without the code under test. */
 function bytesInLog(cluster: ClosedCluster, text: string): number {
@@ -75,7 +76,7 @@ const WAYS: readonly Changes[] = [
 ];
 
 test('no request adds to a tenant at its limits, and each way adds without them', () =>
-  ClosedCluster.run(OPTIONS, async (cluster) => {
+  withClosedCluster(OPTIONS, async (cluster) => {
     const alpha = await new LimitedTenant(cluster).create();
     await alpha.send({ properties: { __LITE_TOPIC: 'first' } });
     await alpha.send({ properties: { DELAY: 2 } });
@@ -104,7 +105,7 @@ test('no request adds to a tenant at its limits, and each way adds without them'
 test.each(Object.keys(FEATURES))(
   'the bytes of %s messages count, and no request stores more above the limit',
   (feature) =>
-    ClosedCluster.run(OPTIONS, async (cluster) => {
+    withClosedCluster(OPTIONS, async (cluster) => {
       const alpha = await new LimitedTenant(cluster).create({ storedBytes: 1e9 });
       const application = new Application(cluster, alpha.user, feature);
       application.body = alpha.text;
@@ -122,7 +123,7 @@ test.each(Object.keys(FEATURES))(
 );
 
 test('a tenant around existing topics has their use, also after a failover and a restart', () =>
-  ClosedCluster.run(OPTIONS, async (cluster) => {
+  withClosedCluster(OPTIONS, async (cluster) => {
     const alpha = new LimitedTenant(cluster);
     alpha.user = ADMIN;
     await alpha.setTopic('alpha-main', 3);
@@ -166,7 +167,7 @@ test('a tenant around existing topics has their use, also after a failover and a
   }));
 
 test('deleting frees names but no bytes, and a group counts until its dead letters are gone', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     const alpha = await new LimitedTenant(cluster).create({
       topics: 1,
       groups: 1,
@@ -195,7 +196,7 @@ test('deleting frees names but no bytes, and a group counts until its dead lette
   }));
 
 test('expired messages do not count, unless their topic is compacted', () =>
-  ClosedCluster.run({ brokers: ['fileReservedTime=0'] }, async (cluster) => {
+  withClosedCluster({ brokers: ['fileReservedTime=0'] }, async (cluster) => {
     const alpha = await new LimitedTenant(cluster).create();
     const beta = await new LimitedTenant(cluster, 'beta').create();
     await beta.setTopic('beta-main', 1, { attributes: { '+cleanup.policy': 'COMPACTION' } });
@@ -215,7 +216,7 @@ test('expired messages do not count, unless their topic is compacted', () =>
   }));
 
 test('consumers hand messages back up to twice a limit', () =>
-  ClosedCluster.run(OPTIONS, async (cluster) => {
+  withClosedCluster(OPTIONS, async (cluster) => {
     const alpha = await new LimitedTenant(cluster).create({ timers: 3 });
     const { logOffset } = parseOffsetMessageId((await alpha.send()).fields['msgId'] ?? '');
     expect(await countAccepted('timers', () => alpha.send({ properties: { DELAY: 2 } }))).toBe(3);
@@ -228,7 +229,7 @@ test('consumers hand messages back up to twice a limit', () =>
   }));
 
 test('a grantee uses its own rate and locks, and leaves a quarter to the owner', () =>
-  ClosedCluster.run(OPTIONS, async (cluster) => {
+  withClosedCluster(OPTIONS, async (cluster) => {
     const alpha = await new LimitedTenant(cluster).create({ liteTopics: 8, sendMessages: 3 });
     const beta = await new LimitedTenant(cluster, 'beta').create({ locks: 2 });
     const topic = 'alpha-main';
@@ -255,16 +256,16 @@ test('a grantee uses its own rate and locks, and leaves a quarter to the owner',
   }));
 
 test('connections count on each server, administrators have four more, and limits hold through a proxy', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     const alpha = await new LimitedTenant(cluster).create({ connections: 1, storedBytes: 3000 });
     await alpha.send();
     await cluster.sleep(1000);
-    expect(await countAccepted('storedBytes', () => alpha.send({ at: 'proxy:8080' }))).toBe(2);
+    expect(await countAccepted('storedBytes', () => alpha.send({ at: 'proxy0:8080' }))).toBe(2);
     const member = await cluster.addUser('alpha-app', 'Allow Pub,Sub,Get Topic:alpha*');
     await using users = cluster.users;
     await users.updateUser(cluster.master, 'alpha-app', { tenant: 'alpha' });
     await cluster.sleep(11_000);
-    for (const address of [cluster.master, 'proxy:8080']) {
+    for (const address of [cluster.master, 'proxy0:8080']) {
       const request = { header: { topic: 'alpha-main', queueId: 0, bname: 'group' } };
       const connect = (user = alpha.user) =>
         new Application(cluster, user, 'main').call(

@@ -1,4 +1,5 @@
 /** RocketMQ's set-ups with users, but without `innerClientAuthenticationCredentials`. */
+
 import { expect, test } from 'vitest';
 import { brokerSchema } from '../broker/mod.ts';
 import { loadConfig } from '../config/mod.ts';
@@ -11,7 +12,9 @@ import {
 } from '../protocol/mod.ts';
 import { RemotingClient } from '../remoting/mod.ts';
 import { codeOf, message, send } from '../simulation/clusters/proxied-cluster.ts';
-import { ADMIN, CLOSED, ClosedCluster } from './fakes/closed-cluster.ts';
+import { WITH_USERS } from './cluster/layout.ts';
+import { ADMIN } from './cluster/spec.ts';
+import { withClosedCluster } from './fakes/closed-cluster.ts';
 
 const { AUTH_CREATE_USER, AUTH_GET_USER, CONSUMER_SEND_MSG_BACK, PREPARE_REPLICA } = brokerRequests;
 const [SUCCESS, NO_PERMISSION] = [0, 16];
@@ -23,7 +26,7 @@ const TOPIC = 'orders';
 const PROXY = 'checking:8080';
 
 test('a proxy applies the users and rules of an open broker, also to an offset', () =>
-  ClosedCluster.run({ all: [...OPEN, NONE], brokers: [PORT_OPEN] }, async (cluster) => {
+  withClosedCluster({ all: [...OPEN, NONE], brokers: [PORT_OPEN] }, async (cluster) => {
     const shop = await cluster.addUser('shop', 'Allow All Topic:own', 'Allow Sub Group:shop');
     await cluster.addProxy('checking', [NONE]);
     await cluster.addProxy('lax', [NONE, 'authorizationEnabled=false']);
@@ -50,7 +53,7 @@ test('a proxy applies the users and rules of an open broker, also to an offset',
   }));
 
 test('a proxy that gets no passwords checks gRPC and HTTP too, and follows a change', () =>
-  ClosedCluster.run(
+  withClosedCluster(
     { all: [...OPEN, NONE], brokers: [PORT_OPEN], proxy: CHECKING },
     async (cluster) => {
       const shop = await cluster.addUser('shop', 'Allow All *');
@@ -60,7 +63,7 @@ test('a proxy that gets no passwords checks gRPC and HTTP too, and follows a cha
         const [grpc, http] = [await cluster.grpcClient(who), await cluster.httpClient(who)];
         const answer = await send(grpc, message('x'));
         const sent = await http.call('send', { body: 'x' });
-        const { code } = await cluster.send(who, TOPIC, 'proxy:8080');
+        const { code } = await cluster.send(who, TOPIC, 'proxy0:8080');
         return [codeOf(answer) === 'OK', sent.status === 200, code === SUCCESS];
       };
       const changed = { ...shop, secretKey: 'second' };
@@ -74,7 +77,7 @@ test('a proxy that gets no passwords checks gRPC and HTTP too, and follows a cha
   ));
 
 test('a proxy that gets no passwords needs no round trip for each send of a connection', () =>
-  ClosedCluster.run(
+  withClosedCluster(
     { all: [...OPEN, NONE], brokers: [PORT_OPEN], proxy: CHECKING },
     async (cluster) => {
       const shop = await cluster.addUser('shop', 'Allow All *');
@@ -83,7 +86,7 @@ test('a proxy that gets no passwords needs no round trip for each send of a conn
       const { clock } = cluster.plain;
       const timeOf = async (count: number) => {
         const startMs = clock.monotonicMs();
-        const sends = Array.from({ length: count }, () => cluster.send(shop, TOPIC, 'proxy:8080'));
+        const sends = Array.from({ length: count }, () => cluster.send(shop, TOPIC, 'proxy0:8080'));
         expect(new Set((await Promise.all(sends)).map(({ code }) => code))).toEqual(new Set([0]));
         return clock.monotonicMs() - startMs;
       };
@@ -93,12 +96,12 @@ test('a proxy that gets no passwords needs no round trip for each send of a conn
   ));
 
 test('a proxy that gets no passwords waits only once for a broker group that is silent', () =>
-  ClosedCluster.run(
+  withClosedCluster(
     { all: [...OPEN, NONE], brokers: [PORT_OPEN], proxy: CHECKING },
     async (cluster) => {
       const shop = await cluster.addUser('shop', 'Allow All *');
       // The proxy reads the user from the group whose name comes first.
-      const silent = await cluster.addGroup('first', [...OPEN, NONE, 'brokerName=first']);
+      const silent = await cluster.startGroup('first', [...OPEN, NONE, 'brokerName=first']);
       await cluster.users.createUser('first:10911', 'shop', {
         password: shop.secretKey,
         userType: 'Super',
@@ -113,7 +116,7 @@ test('a proxy that gets no passwords waits only once for a broker group that is 
           code: nameServerRequests.GET_ROUTEINFO_BY_TOPIC.code,
           fields: { topic: TOPIC },
         };
-        expect((await client.call('proxy:8080', route)).code).toBe(SUCCESS);
+        expect((await client.call('proxy0:8080', route)).code).toBe(SUCCESS);
         return clock.monotonicMs() - startMs;
       };
       await timeOfSignIn();
@@ -123,7 +126,7 @@ test('a proxy that gets no passwords waits only once for a broker group that is 
     },
   ));
 
-const WITH_CREDENTIALS = [...CLOSED.slice(-1), 'enableAclRpcHookForClusterMode=true'];
+const WITH_CREDENTIALS = [...WITH_USERS.slice(-1), 'enableAclRpcHookForClusterMode=true'];
 test.each([
   ['have an initial user', [...OPEN, NONE], [], false],
   ['check users, and know the proxy', [], WITH_CREDENTIALS, false],
@@ -131,7 +134,7 @@ test.each([
   ['only log, while the cluster is being secured', ['accessLogOnly=true'], [], true],
   ['have only the user of the servers', [...OPEN, 'initAuthenticationUser='], [], true],
 ])('a proxy without authentication, whose brokers %s', (_, all, ofProxy, isServed) =>
-  ClosedCluster.run({ all, brokers: [PORT_OPEN] }, async (cluster) => {
+  withClosedCluster({ all, brokers: [PORT_OPEN] }, async (cluster) => {
     await cluster.addUser('shop');
     await cluster.send(ADMIN, TOPIC);
     await cluster.addProxy('bare', [...ofProxy, 'httpEnabled=true'], []);
@@ -149,7 +152,7 @@ test.each([
 );
 
 test('a running proxy without authentication stops serving when its brokers are secured', () =>
-  ClosedCluster.run({ all: ['accessLogOnly=true'] }, async (cluster) => {
+  withClosedCluster({ all: ['accessLogOnly=true'] }, async (cluster) => {
     await cluster.addProxy('bare', WITH_CREDENTIALS, []);
     expect((await cluster.send(undefined, TOPIC, 'bare:8080')).code).toBe(SUCCESS);
     const { code } = brokerRequests.UPDATE_BROKER_CONFIG;
@@ -159,12 +162,12 @@ test('a running proxy without authentication stops serving when its brokers are 
   }));
 
 test('only a broker without a user of the servers tells passwords, and only to a Super user', () =>
-  ClosedCluster.run({ all: OPEN }, async (cluster) => {
+  withClosedCluster({ all: OPEN }, async (cluster) => {
     const shop = { accessKey: 'shop', secretKey: 'shop-password' };
     const entries = [{ decision: 'Allow', actions: ['All'], resource: '*', sourceIps: [] }];
     const toldBy = async (name: string, settings: readonly string[]) => {
       const address = `${name}:10911`;
-      await cluster.addGroup(name, [`brokerName=${name}`, ...settings]);
+      await cluster.startGroup(name, [`brokerName=${name}`, ...settings]);
       await cluster.users.createUser(address, 'shop', { password: shop.secretKey });
       await cluster.users.putRules(address, 'shop', [{ entries }]);
       const get = { code: AUTH_GET_USER.code, fields: { username: 'shop' } };

@@ -2,13 +2,16 @@
  * The rule: after a resend, each queue has every message that either site has acknowledged, once, in
  * order, unchanged and not before its time; and none that was rolled back or recalled.
  */
+
 import assert from 'node:assert/strict';
 import { expect, test } from 'vitest';
 import * as protocol from '../../protocol/mod.ts';
 import { type Fields, type GroupClient, requestOf } from '../../simulation/life/group-client.ts';
 import { Prng } from '../../simulation/mod.ts';
 import { seeds } from '../../simulation/seeds.ts';
-import { type SiteName, SitePair } from '../../test/fakes/site-pair.ts';
+import { type Site } from '../../test/cluster/spec.ts';
+import type { SitePair } from '../../test/fakes/site-pair.ts';
+import { startSites } from '../../test/fakes/site-pair.ts';
 import { readLosses, readLostMessages, resendLoss } from './lost-messages.ts';
 
 const TOPICS = {
@@ -178,12 +181,13 @@ class Disasters {
     pair.startBroker('east', 'b', ['brokerName=a', 'otherSiteAddr=west-a:10911']);
   }
 
-  masterOf(site: SiteName): string {
-    const isReplicaElected = this.pair.brokers.get(`${site}-b`)?.site?.report.isElected === true;
+  masterOf(site: Site): string {
+    const isReplicaElected =
+      this.pair.server(`${site}-b`).running.broker?.site?.report.isElected === true;
     return `${site}-${isReplicaElected ? 'b' : 'a'}`;
   }
 
-  async strike(from: SiteName, to: SiteName, generation: number): Promise<void> {
+  async strike(from: Site, to: Site, generation: number): Promise<void> {
     const { pair } = this;
     const { simulation } = pair;
     const common = await this.#sendAll(from);
@@ -191,7 +195,7 @@ class Disasters {
     for (const name of ['east-a', 'east-b']) simulation.network.partition(name, 'west-a');
     await this.#sendAll(from);
     if (from === 'east' && this.#prng.chance(1, 2)) {
-      pair.hosts.get('east-b')?.kill();
+      pair.server('east-b').kill();
       await simulation.run(3000);
     }
     for (const end of common.later) await simulation.settle(end());
@@ -206,8 +210,8 @@ class Disasters {
   }
 
   /** The first attempt may be interrupted by a crash of the primary. */
-  async resend(site: SiteName, primary: SiteName): Promise<void> {
-    const { hosts, simulation } = this.pair;
+  async resend(site: Site, primary: Site): Promise<void> {
+    const { simulation } = this.pair;
     const connection = this.pair.connect(site);
     const resendAll = async (): Promise<void> => {
       for (const loss of (await readLosses(connection)).losses) {
@@ -218,9 +222,7 @@ class Disasters {
     if (this.#prng.chance(1, 3)) {
       const first = resendAll().catch(() => undefined);
       await simulation.run(this.#prng.between(1, 12));
-      const master = hosts.get(this.masterOf(primary));
-      master?.kill();
-      master?.restart();
+      this.pair.server(this.masterOf(primary)).restart();
       await simulation.settle(first);
       await simulation.run(4000);
     }
@@ -228,7 +230,7 @@ class Disasters {
     assert.deepEqual((await simulation.settle(readLosses(connection))).losses, []);
   }
 
-  async #sendAll(site: SiteName): Promise<Sender> {
+  async #sendAll(site: Site): Promise<Sender> {
     const client = this.pair.clientOf(this.masterOf(site));
     const sender = new Sender(client, this.#prng, `${site}${this.senders.length}`);
     this.senders.push(sender);
@@ -297,8 +299,8 @@ test.each(seeds({ quick: 1, gate: 2, search: 150 }))(
   'after a resend, consumers get what either site has acknowledged: seed %i',
   async (seed) => {
     const west = [...SETTINGS, 'otherSiteAddr=east-a:10911;east-b:10911'];
-    const pair = await SitePair.start({ east: SETTINGS, west });
-    const { hosts, simulation } = pair;
+    const pair = await startSites({ east: SETTINGS, west });
+    const { simulation } = pair;
     const disasters = new Disasters(pair, seed);
     for (const topic of Object.entries(TOPICS)) {
       await simulation.settle(pair.clientOf('east-a').createTopic(...topic));
@@ -313,10 +315,10 @@ test.each(seeds({ quick: 1, gate: 2, search: 150 }))(
     await disasters.resend('west', primary);
     await disasters.resend('east', primary);
     expect([...disasters.listed].filter((topic) => !(topic in TOPICS))).toEqual([]);
-    if (hosts.get('east-b')?.isRunning === false) {
-      hosts.get('east-b')?.restart();
+    if (pair.server('east-b').host.isRunning === false) {
+      pair.server('east-b').host.restart();
       await simulation.run(3000);
-      assert.ok(pair.brokers.get('east-b')?.site?.status.lostMessages);
+      assert.ok(pair.server('east-b').running.broker?.site?.status.lostMessages);
       await disasters.resend('east', primary);
     }
     const client = pair.clientOf(disasters.masterOf(primary));

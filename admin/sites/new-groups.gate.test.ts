@@ -1,8 +1,11 @@
 /** A broker group is added while the two sites cannot reach each other, in each way that people try. */
+
 import { expect, test } from 'vitest';
 import { STORE } from '../../simulation/clusters/servers.ts';
 import type { Host } from '../../simulation/host.ts';
-import { type SiteName, SitePair } from '../../test/fakes/site-pair.ts';
+import { type Site } from '../../test/cluster/spec.ts';
+import type { SitePair } from '../../test/fakes/site-pair.ts';
+import { startSites } from '../../test/fakes/site-pair.ts';
 import { byForm } from '../../test/form.ts';
 import { readLosses, resendLoss } from './lost-messages.ts';
 import { applyPromotion, previewPromotion } from './take-over.ts';
@@ -31,7 +34,7 @@ const PLANS = [0, 1, 2].flatMap((switchovers) =>
 );
 const EVERY = byForm({ quick: 20, gate: 12, release: 1 });
 
-function addGroup(pair: SitePair, site: SiteName, brokers: number, asStandby: boolean): void {
+function addGroup(pair: SitePair, site: Site, brokers: number, asStandby: boolean): void {
   const names = [NEW, `${NEW}2`].slice(0, brokers);
   for (const name of names) {
     pair.startBroker(site, name, [
@@ -52,27 +55,29 @@ function cutLink(pair: SitePair, names: readonly string[] = ['a', NEW, `${NEW}2`
   }
 }
 
-function findMaster(pair: SitePair, site: SiteName): string | undefined {
-  return [NEW, `${NEW}2`]
-    .map((name) => `${site}-${name}`)
-    .find((name) => pair.brokers.get(name)?.role.isMaster === true);
+function findMaster(pair: SitePair, site: Site): string | undefined {
+  return newBrokersOf(pair, site).find(({ running }) => running.broker?.role.isMaster)?.name;
+}
+
+function newBrokersOf({ servers }: SitePair, site: Site) {
+  return servers.filter(({ name }) => name.startsWith(`${site}-${NEW}`));
 }
 
 /** Resolves with whether the site has taken the message. */
-async function send(pair: SitePair, site: SiteName, body: string): Promise<boolean> {
+async function send(pair: SitePair, site: Site, body: string): Promise<boolean> {
   const master = findMaster(pair, site);
   return master !== undefined && (await pair.send(master, body)) !== undefined;
 }
 
-async function promote(pair: SitePair, site: SiteName): Promise<void> {
+async function promote(pair: SitePair, site: Site): Promise<void> {
   const connection = pair.connect(site);
   const preview = await pair.simulation.settle(previewPromotion(connection));
   await pair.simulation.settle(applyPromotion(connection, preview));
 }
 
 /** Resolves with the primary. */
-async function switchOften(pair: SitePair, count: number): Promise<SiteName> {
-  let primary: SiteName = 'east';
+async function switchOften(pair: SitePair, count: number): Promise<Site> {
+  let primary: Site = 'east';
   for (let left = count; left > 0; left--) {
     primary = OTHER[primary];
     await pair.switchTo(primary);
@@ -82,15 +87,12 @@ async function switchOften(pair: SitePair, count: number): Promise<SiteName> {
 }
 
 /** The other group of the former primary becomes the standby while its new group is down. */
-async function linkWithoutNewGroup({ hosts, simulation }: SitePair, former: SiteName) {
-  for (const name of [NEW, `${NEW}2`]) hosts.get(`${former}-${name}`)?.kill();
+async function linkWithoutNewGroup(pair: SitePair, former: Site) {
+  const { simulation } = pair;
+  for (const broker of newBrokersOf(pair, former)) broker.kill();
   await simulation.run(65_000);
   simulation.network.heal();
   await simulation.run(5000);
-}
-
-function startStopped({ hosts }: SitePair): void {
-  for (const host of hosts.values()) if (!host.isRunning) host.restart();
 }
 
 function countIn(host: Host | undefined, text: string): number {
@@ -101,7 +103,7 @@ function countIn(host: Host | undefined, text: string): number {
 test.each(PLANS.filter((_, at) => at % EVERY === 0))(
   'a group that both sites create ends with one primary, which has the messages of both: %j',
   async ({ asStandby, brokers, down, isLinked, switchovers, when }) => {
-    const pair = await SitePair.start();
+    const pair = await startSites();
     const { simulation } = pair;
     const former = await switchOften(pair, switchovers);
     const promoted = OTHER[former];
@@ -115,14 +117,14 @@ test.each(PLANS.filter((_, at) => at % EVERY === 0))(
 
     await promote(pair, promoted);
     if (isLinked === true) await linkWithoutNewGroup(pair, former);
-    const absent = pair.hosts.get(`${promoted}-${down}`);
-    absent?.pause(9000);
+    const absent = pair.servers.find(({ name }) => name === `${promoted}-${down}`);
+    absent?.host.pause(9000);
     if (when === 'after') addGroup(pair, promoted, brokers, asStandby);
     await simulation.run(absent ? 20_000 : 8000);
     if (when === 'after' && asStandby) await promote(pair, promoted);
     expect(await send(pair, promoted, 'of-the-promoted!')).toBe(true);
 
-    startStopped(pair);
+    pair.start();
     simulation.network.heal();
     await simulation.run(5000);
     expect(await send(pair, former, 'too-late!')).toBe(false);
@@ -133,7 +135,7 @@ test.each(PLANS.filter((_, at) => at % EVERY === 0))(
     }
     await simulation.run(1000);
     await pair.switchTo(former);
-    const master = pair.hosts.get(findMaster(pair, former) ?? '');
+    const master = pair.server(findMaster(pair, former) ?? '').host;
     expect([countIn(master, 'of-the-former!'), countIn(master, 'of-the-promoted!')]).toEqual([
       1, 1,
     ]);
@@ -143,20 +145,20 @@ test.each(PLANS.filter((_, at) => at % EVERY === 0))(
 test.each([[['a', NEW]], [[NEW]]])(
   'a group that has lost all disks does not begin again while the other site has it; cut off: %j',
   async (cut) => {
-    const pair = await SitePair.start({ groups: ['a', NEW] });
+    const pair = await startSites({ groups: ['a', NEW] });
     await pair.send('east-b');
     await pair.simulation.run(5000);
     cutLink(pair, cut);
-    for (const name of ['east-b', 'east0']) {
-      pair.hosts.get(name)?.kill();
-      pair.hosts.get(name)?.replaceDisk();
+    for (const name of ['east-b', 'controller0']) {
+      pair.server(name).kill();
+      pair.server(name).host.replaceDisk();
     }
-    pair.hosts.get('east0')?.restart();
+    pair.server('controller0').restart();
     await pair.simulation.run(8000);
     pair.startBroker('east', NEW);
     await pair.simulation.run(15_000);
     expect(await pair.send('east-a')).toBe(0);
     expect(await pair.send('east-b')).toBeUndefined();
-    expect(pair.brokers.get('east-b')?.site?.status.problem).toMatch(/it has this group/);
+    expect(pair.server('east-b').running.broker?.site?.status.problem).toMatch(/it has this group/);
   },
 );

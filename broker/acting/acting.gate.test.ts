@@ -1,17 +1,12 @@
 import { expect, test } from 'vitest';
 import { lockAnswer, topicRouteData } from '../../protocol/bodies/mod.ts';
 import { nameServerRequests, PERMISSION, responseCodes } from '../../protocol/mod.ts';
-import {
-  ACTING,
-  AUTO_SYNC,
-  MASTER,
-  NAMES,
-  OTHER,
-  SLAVE,
-} from '../../simulation/clusters/acting-pair.ts';
+import { ACTING, AUTO_SYNC, MASTER, OTHER, SLAVE } from '../../simulation/clusters/acting-pair.ts';
 import { controllerProgram } from '../../simulation/clusters/servers.ts';
-import { ActingWorld, QUEUE } from '../../test/fakes/acting-world.ts';
-import { ADMIN, SERVERS } from '../../test/fakes/closed-cluster.ts';
+import { NAME_SERVER, singleBroker } from '../../simulation/clusters/specs.ts';
+import { ADMIN, SERVERS } from '../../test/cluster/spec.ts';
+import type { ActingWorld } from '../../test/fakes/acting-world.ts';
+import { QUEUE, withActingPair } from '../../test/fakes/acting-world.ts';
 import { replace } from '../../test/planted-defects.ts';
 import { SlaveCommits } from './slave-commits.ts';
 
@@ -22,7 +17,7 @@ const IN_FIVE_SECONDS = { DELAY: '2' };
 
 async function routeOfPair({ client }: ActingWorld) {
   const row = nameServerRequests.GET_ROUTEINFO_BY_TOPIC;
-  const { body } = await client.request(NAMES, row, { header: { topic: QUEUE.topic } });
+  const { body } = await client.request(NAME_SERVER, row, { header: { topic: QUEUE.topic } });
   const { brokerDatas, queueDatas } = topicRouteData.decode(body);
   const isOfPair = ({ brokerName }: { brokerName: string }) => brokerName === 'a';
   const isWritable = ((queueDatas.find(isOfPair)?.perm ?? 0) & PERMISSION.write) !== 0;
@@ -43,7 +38,7 @@ async function returnOfMaster(world: ActingWorld): Promise<void> {
 test.each(['kill', 'pause'] as const)(
   'after a %s of the master, routes lead readers to the slave',
   (fault) =>
-    ActingWorld.run(acting, async (world) => {
+    withActingPair(acting, async (world) => {
       await world.send('stored');
       await world.sleep(30_000);
       expect(await routeOfPair(world)).toEqual(routeOf(world.master, true));
@@ -59,7 +54,7 @@ test.each(['kill', 'pause'] as const)(
 );
 
 test('waiting messages come on time through the other group, and the master does not repeat them', () =>
-  ActingWorld.run(acting, async (world) => {
+  withActingPair(acting, async (world) => {
     await world.send('before', after(50));
     await world.sleep(1000);
     const sentMs = world.runtime.clock.wallMs();
@@ -95,7 +90,7 @@ test('waiting messages come on time through the other group, and the master does
   }));
 
 test('a message that no other group takes waits, and holds up no other', () =>
-  ActingWorld.run(acting, async (world) => {
+  withActingPair(acting, async (world) => {
     for (const topic of ['later', 'never', QUEUE.topic]) {
       await world.send(`level ${topic}`, { DELAY: '1' }, { topic });
       await world.send(`timed ${topic}`, after(2000), { topic });
@@ -115,12 +110,12 @@ test('a message that no other group takes waits, and holds up no other', () =>
   }));
 
 test('a message that the other group has not made safe is sent once, and left to the master', () =>
-  ActingWorld.run({ both: ACTING }, async (world) => {
+  withActingPair({ both: ACTING }, async (world) => {
     await world.send('level', IN_FIVE_SECONDS);
     await world.send('timed', after(5000));
     world.other.kill();
     // It has no slave, so a failover would lose what it stores now.
-    world.startBroker(world.other, ['brokerName=b', ...SYNC, 'inSyncReplicas=2']);
+    world.startBrokers(singleBroker('other', ['brokerName=b', ...SYNC, 'inSyncReplicas=2']));
     await world.killMaster();
     await world.sleep(30_000);
     expect((await world.bodies(OTHER)).sort()).toEqual(['level', 'timed']);
@@ -129,7 +124,7 @@ test('a message that the other group has not made safe is sent once, and left to
   }));
 
 test('the master delivers the messages that its slave never got', () =>
-  ActingWorld.run(acting, async (world) => {
+  withActingPair(acting, async (world) => {
     await world.send('copied level', { DELAY: '1' });
     await world.send('copied timed', after(3000));
     await world.sleep(100);
@@ -145,7 +140,7 @@ test('the master delivers the messages that its slave never got', () =>
   }));
 
 test('new messages in the place of escaped ones come, if the master has lost the end of its log', () =>
-  ActingWorld.run({ both: ACTING, master: ['skipPreOnline=true'] }, async (world) => {
+  withActingPair({ both: ACTING, master: ['skipPreOnline=true'] }, async (world) => {
     await world.sleep(6000);
     const disk = world.master.snapshot();
     await world.send('lost level', IN_FIVE_SECONDS);
@@ -164,7 +159,7 @@ test('new messages in the place of escaped ones come, if the master has lost the
   }));
 
 test('a recalled message does not escape, and one with a very long delay waits for the master', () =>
-  ActingWorld.run(
+  withActingPair(
     { both: [...ACTING, 'recallMessageEnable=true', 'timerPrecisionMs=100'] },
     async (world) => {
       const { recallHandle = '' } = (await world.send('recalled', after(3000))).fields;
@@ -182,7 +177,7 @@ test('a recalled message does not escape, and one with a very long delay waits f
   ));
 
 test('an open transaction is checked by the other group, and no longer by the master', () =>
-  ActingWorld.run(acting, async (world) => {
+  withActingPair(acting, async (world) => {
     const checks: string[] = [];
     const heartbeat = JSON.stringify({
       clientID: 'c',
@@ -230,7 +225,7 @@ test.each([
     1,
   ],
 ])('%s', (_, settings, escaped) =>
-  ActingWorld.run(settings, async (world) => {
+  withActingPair(settings, async (world) => {
     await world.send('level', { DELAY: '1' });
     await world.killMaster();
     await world.sleep(3000);
@@ -241,33 +236,33 @@ test.each([
 );
 
 test('a slave that is made the master does not repeat what it has passed on', () =>
-  ActingWorld.run(acting, async (world) => {
+  withActingPair(acting, async (world) => {
     await world.send('level', { DELAY: '1' });
     await world.send('later', IN_FIVE_SECONDS);
     await world.killMaster();
     await world.sleep(3000);
     world.slave.kill();
-    world.startBroker(world.slave, ['brokerName=a', ...ACTING]);
+    world.startBrokers(singleBroker('slave', ['brokerName=a', ...ACTING]));
     await world.sleep(5000);
     expect([await world.bodies(OTHER), await world.bodies(SLAVE)]).toEqual([['level'], ['later']]);
   }));
 
 test('a master is in no route and takes nothing while it cannot reach a slave that is alive', () =>
-  ActingWorld.run(acting, async (world) => {
+  withActingPair(acting, async (world) => {
     await world.killMaster();
     world.simulation.network.partition('master', 'slave', false);
     world.master.restart();
     await world.sleep(30_000);
     expect(await routeOfPair(world)).toEqual(routeOf(world.slave, false));
     expect((await world.send('early')).remark).toContain('takes the progress of its slaves first');
-    expect(world.brokers.get(world.master)?.ready()).toBe(false);
+    expect(world.brokerOn(world.master)?.ready()).toBe(false);
     world.slave.kill();
     await world.sleep(3000);
     expect((await world.send('alone')).code).toBe(0);
   }));
 
 test('a master with a new disk waits, and follows its slave after a failover by hand', () =>
-  ActingWorld.run(acting, async (world) => {
+  withActingPair(acting, async (world) => {
     await world.send('kept');
     await world.killMaster();
     world.master.replaceDisk();
@@ -277,17 +272,19 @@ test('a master with a new disk waits, and follows its slave after a failover by 
     world.slave.kill();
     await world.sleep(3000);
     expect((await world.send('while the slave is down')).code).not.toBe(0);
-    world.startBroker(world.slave, ['brokerName=a', ...ACTING]);
+    world.startBrokers(singleBroker('slave', ['brokerName=a', ...ACTING]));
     await world.sleep(3000);
     expect((await world.send('beside the new master')).code).not.toBe(0);
     world.master.kill();
-    world.startBroker(world.master, ['brokerName=a', 'brokerRole=SLAVE', 'brokerId=1', ...ACTING]);
+    world.startBrokers(
+      singleBroker('master', ['brokerName=a', 'brokerRole=SLAVE', 'brokerId=1', ...ACTING]),
+    );
     await world.sleep(5000);
     expect([await world.bodies(SLAVE), await world.bodies(MASTER)]).toEqual([['kept'], ['kept']]);
   }));
 
 test('after a power cut, a master waits a while for a slave that no name server knows yet', () =>
-  ActingWorld.run({ both: [...ACTING, ...AUTO_SYNC], master: SYNC }, async (world) => {
+  withActingPair({ both: [...ACTING, ...AUTO_SYNC], master: SYNC }, async (world) => {
     const before = world.master.snapshot();
     await world.send('kept');
     world.master.crash();
@@ -297,16 +294,16 @@ test('after a power cut, a master waits a while for a slave that no name server 
     world.names.restart();
     world.master.restart();
     await world.sleep(20_000);
-    expect(world.brokers.get(world.master)?.ready()).toBe(false);
+    expect(world.brokerOn(world.master)?.ready()).toBe(false);
     world.slave.kill();
     world.master.kill();
     world.master.restart();
     await world.sleep(17_000);
-    expect(world.brokers.get(world.master)?.ready()).toBe(true);
+    expect(world.brokerOn(world.master)?.ready()).toBe(true);
   }));
 
 test('a master stops waiting for a slave with other messages when that has an empty store', () =>
-  ActingWorld.run(acting, async (world) => {
+  withActingPair(acting, async (world) => {
     await world.send('given up');
     await world.killMaster();
     world.master.replaceDisk();
@@ -320,7 +317,7 @@ test('a master stops waiting for a slave with other messages when that has an em
   }));
 
 test('a master returns although consumers commit at its slave without a pause', () =>
-  ActingWorld.run(acting, async (world) => {
+  withActingPair(acting, async (world) => {
     for (let count = 0; count < 20; count++) await world.send(`m${count}`);
     await world.killMaster();
     await world.sleep(1000);
@@ -337,8 +334,8 @@ test('a master returns although consumers commit at its slave without a pause', 
   }));
 
 test('a slave passes nothing on while it gets the log, even if the name server has lost the master', () =>
-  ActingWorld.run(acting, async (world) => {
-    world.simulation.network.partition('master', 'names', false);
+  withActingPair(acting, async (world) => {
+    world.simulation.network.partition('master', 'names0', false);
     await world.sleep(20_000);
     await world.send('level', { DELAY: '1' });
     await world.sleep(3000);
@@ -350,7 +347,7 @@ test.each([
   [[...AUTO_SYNC, 'minInSyncReplicas=2'], responseCodes.SYSTEM_ERROR],
   [['inSyncReplicas=2'], responseCodes.SYSTEM_ERROR],
 ])('with %s, a send gets code %i while the slave is down', (settings, code) =>
-  ActingWorld.run({ both: [...ACTING, ...settings], master: SYNC }, async (world) => {
+  withActingPair({ both: [...ACTING, ...settings], master: SYNC }, async (world) => {
     world.slave.kill();
     await world.sleep(200);
     expect((await world.send('alone')).code).toBe(code);
@@ -367,7 +364,7 @@ test.each([
   [['lockInStrictMode=true', 'totalReplicas=2'], 0],
   [[], 1],
 ])('with %s, the slave gives %i locks that a consumer has got from the master', (settings, count) =>
-  ActingWorld.run({ both: [...ACTING, ...settings] }, async (world) => {
+  withActingPair({ both: [...ACTING, ...settings] }, async (world) => {
     const mqSet = [{ topic: QUEUE.topic, brokerName: 'a', queueId: 0 }];
     const ask = (name: 'LOCK_BATCH_MQ' | 'UNLOCK_BATCH_MQ', broker: string, clientId: string) =>
       world.ask(broker, name, {}, JSON.stringify({ consumerGroup: 'readers', clientId, mqSet }));
@@ -390,7 +387,7 @@ test('escape and hand-over work where brokers check signatures and rules', () =>
     `innerClientAuthenticationCredentials=${JSON.stringify(SERVERS)}`,
   ];
   const settings = { both: [...ACTING, ...closed], other: closed, names: closed };
-  return ActingWorld.run(settings, async (world) => {
+  return withActingPair(settings, async (world) => {
     await world.send('level', { DELAY: '1' });
     await world.killMaster();
     await world.sleep(3000);
@@ -400,11 +397,11 @@ test('escape and hand-over work where brokers check signatures and rules', () =>
 });
 
 test('a broker with a controller starts with the option, which has no effect there', () =>
-  ActingWorld.run({}, async (world) => {
+  withActingPair({}, async (world) => {
     const [controller, host] = [world.simulation.host('chooser'), world.simulation.host('elected')];
     controller.start(controllerProgram(controller, [controller]));
     const elected = ['brokerName=c', 'enableControllerMode=true', 'controllerAddr=chooser:9878'];
-    world.startBroker(host, [...elected, ...ACTING]);
+    world.startBrokers(singleBroker(host.name, [...elected, ...ACTING]));
     await world.sleep(20_000);
-    expect(world.brokers.get(host)?.ready()).toBe(true);
+    expect(world.brokerOn(host)?.ready()).toBe(true);
   }));

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { ACTING, MASTER, OTHER } from '../../simulation/clusters/acting-pair.ts';
-import { ActingWorld } from '../../test/fakes/acting-world.ts';
+import type { ActingWorld } from '../../test/fakes/acting-world.ts';
+import { withActingPair } from '../../test/fakes/acting-world.ts';
 
 /** The master takes sends before it knows what has escaped, and checks nothing until then. */
 const settings = { both: ACTING, master: ['skipPreOnline=true', 'transactionCheckInterval=20000'] };
@@ -22,7 +23,7 @@ async function commitAt(world: ActingWorld, brokers: readonly string[]): Promise
 }
 
 test('a transaction that has escaped and come back is checked by the master', () =>
-  ActingWorld.run(settings, async (world) => {
+  withActingPair(settings, async (world) => {
     await sendHalf(world);
     await world.killMaster();
     await world.sleep(20_000);
@@ -37,7 +38,7 @@ test('a transaction that has escaped and come back is checked by the master', ()
   }));
 
 test('a transaction that its producer has sent twice escapes once, with both copies', () =>
-  ActingWorld.run({ both: ACTING }, async (world) => {
+  withActingPair({ both: ACTING }, async (world) => {
     await sendHalf(world);
     await sendHalf(world);
     await world.killMaster();

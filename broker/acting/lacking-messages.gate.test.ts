@@ -3,7 +3,8 @@ import { expect, test } from 'vitest';
 import { decodeRecords, responseCodes } from '../../protocol/mod.ts';
 import { ACTING, MASTER, OTHER, SLAVE } from '../../simulation/clusters/acting-pair.ts';
 import { STORE } from '../../simulation/clusters/servers.ts';
-import { ActingWorld, QUEUE } from '../../test/fakes/acting-world.ts';
+import type { ActingWorld } from '../../test/fakes/acting-world.ts';
+import { QUEUE, withActingPair } from '../../test/fakes/acting-world.ts';
 
 const READING = [...ACTING, 'slaveReadEnable=true'];
 
@@ -18,7 +19,7 @@ async function fillSlave(world: ActingWorld): Promise<void> {
 
 /** The group is at offset 2, and the slave has removed the file with that message. */
 function withShorterLog(body: (world: ActingWorld) => Promise<void>): Promise<void> {
-  return ActingWorld.run({ both: [...READING, 'cleanFileForciblyEnable=true'] }, async (world) => {
+  return withActingPair({ both: [...READING, 'cleanFileForciblyEnable=true'] }, async (world) => {
     const group = JSON.stringify({ groupName: QUEUE.consumerGroup, brokerId: 1 });
     await world.ask(MASTER, 'UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', {}, group);
     for (let count = 0; count < 30; count++) await world.send(`${count}`.padEnd(15_000));
@@ -90,7 +91,7 @@ test('a new group does not start at the end of a queue that only the slave has r
   }));
 
 test('a slave keeps the messages of a topic until its master deletes it', () =>
-  ActingWorld.run({ both: ACTING }, async (world) => {
+  withActingPair({ both: ACTING }, async (world) => {
     const deleteAt = (broker: string) => world.ask(broker, 'DELETE_TOPIC_IN_BROKER', QUEUE);
     await world.send('kept');
     await world.killMaster();
@@ -104,7 +105,7 @@ test('a slave keeps the messages of a topic until its master deletes it', () =>
   }));
 
 test('the master delivers the timed messages from before the log of its slave', () =>
-  ActingWorld.run({ both: ACTING }, async (world) => {
+  withActingPair({ both: ACTING }, async (world) => {
     await world.send('early', { TIMER_DELAY_MS: '20000' });
     for (let count = 0; count < 20; count++) await world.send('filler'.padEnd(15_000));
     await world.send('late', { TIMER_DELAY_MS: '20000' });

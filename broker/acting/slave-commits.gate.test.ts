@@ -3,7 +3,8 @@ import { expect, test } from 'vitest';
 import { replaceFile } from '../../runtime/mod.ts';
 import { MASTER, SLAVE } from '../../simulation/clusters/acting-pair.ts';
 import { STORE } from '../../simulation/clusters/servers.ts';
-import { ActingWorld, QUEUE } from '../../test/fakes/acting-world.ts';
+import type { ActingWorld } from '../../test/fakes/acting-world.ts';
+import { QUEUE, withActingPair } from '../../test/fakes/acting-world.ts';
 import { runsOf } from '../../test/form.ts';
 import { replace } from '../../test/planted-defects.ts';
 import { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
@@ -14,7 +15,7 @@ const { consumerGroup: group, topic } = QUEUE;
 
 /** The master was killed at offset 5 of 20, and the group has come to 15 at the slave. */
 function afterProgress(body: (world: ActingWorld) => Promise<void>): Promise<void> {
-  return ActingWorld.run({ both: ['slaveReadEnable=true'] }, async (world) => {
+  return withActingPair({ both: ['slaveReadEnable=true'] }, async (world) => {
     for (let count = 0; count < 20; count++) await world.send(`m${count}`);
     await world.commit(MASTER, 5);
     await world.killMaster();
@@ -122,7 +123,7 @@ test.each(changes)('%s at the master wins', (_, change, offset) =>
 );
 
 test('new messages are not skipped if the master has lost the end of its log', () =>
-  ActingWorld.run({}, async (world) => {
+  withActingPair({}, async (world) => {
     await world.send('kept');
     await world.commit(MASTER, 0);
     await world.sleep(6000);
@@ -192,7 +193,7 @@ test.each<
     undefined,
   ],
 ])('a commit in a light queue at the slave meets a master that %s', (_, before, act, after) =>
-  ActingWorld.run({ both: ['slaveReadEnable=true', 'enableLmq=true'] }, async (world) => {
+  withActingPair({ both: ['slaveReadEnable=true', 'enableLmq=true'] }, async (world) => {
     await fillLightQueue(world);
     if (before !== undefined) await world.commit(MASTER, before, DEVICE);
     await world.killMaster();
@@ -209,7 +210,7 @@ test.each<
 );
 
 test('no other queue and group show the offset of a device', () =>
-  ActingWorld.run({ both: ['slaveReadEnable=true', 'enableLmq=true'] }, async (world) => {
+  withActingPair({ both: ['slaveReadEnable=true', 'enableLmq=true'] }, async (world) => {
     const key = `${DEVICE.topic}@${DEVICE.consumerGroup}`;
     const places = Array.from(key.matchAll(/@/g), ({ index }) => ({
       topic: key.slice(0, index),

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { decodeRecords, PULL_FLAG } from '../../protocol/mod.ts';
 import { ACTING, MASTER, SLAVE } from '../../simulation/clusters/acting-pair.ts';
-import { ActingWorld, QUEUE } from '../../test/fakes/acting-world.ts';
+import type { ActingWorld } from '../../test/fakes/acting-world.ts';
+import { QUEUE, withActingPair } from '../../test/fakes/acting-world.ts';
 
 const RULE = { 'canary.messages': "version = 'v2'", 'canary.consumers': 'canary' };
 const NO_RULE = { '-canary.messages': '', '-canary.consumers': '' };
@@ -36,7 +37,7 @@ const cases = [['slaveReadEnable=true'], ACTING].flatMap((both) =>
 test.each(cases)(
   'a consumer that reads at a slave skips nothing (pulled at the master: $pulled)',
   ({ both, pulled }) =>
-    ActingWorld.run({ both }, async (world) => {
+    withActingPair({ both }, async (world) => {
       await world.commit(MASTER, 0);
       await setGroup(world, RULE);
       for (const name of ['s1', 'c1', 's2']) {

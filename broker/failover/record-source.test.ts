@@ -2,15 +2,15 @@ import { expect, test } from 'vitest';
 import { RECORD } from '../../protocol/mod.ts';
 import { STORE } from '../../simulation/clusters/servers.ts';
 import { Simulation } from '../../simulation/mod.ts';
-import { ClosedCluster, ENFORCED_TLS } from '../../test/fakes/closed-cluster.ts';
+import { ENFORCED_TLS, withClosedCluster } from '../../test/fakes/closed-cluster.ts';
 import { recordSource } from './record-source.ts';
 
 test('a configured pair that demands signatures and TLS repairs its log, without useTLS', async () => {
-  await ClosedCluster.run({}, async (cluster) => {
+  await withClosedCluster({}, async (cluster) => {
     const tls = ENFORCED_TLS.filter((setting) => !setting.startsWith('useTLS'));
     const both = [...tls, 'brokerName=pair', `logScanBytesPerSecond=${2 ** 30}`];
-    const master = await cluster.addGroup('first', both);
-    await cluster.addGroup('second', [...both, 'brokerRole=SLAVE', 'brokerId=1']);
+    const master = await cluster.startGroup('first', both);
+    await cluster.startGroup('second', [...both, 'brokerRole=SLAVE', 'brokerId=1']);
     const path = `${STORE}/commitlog/${'0'.repeat(20)}`;
     const before = master.readFile(path)[RECORD.flag];
     master.flipBit(path, RECORD.flag);

@@ -1,4 +1,5 @@
 /** Clients behind a load balancer move to the master, on simulated hosts. */
+
 import { expect, test } from 'vitest';
 import { consumerConnection, heartbeatData } from '../../protocol/bodies/mod.ts';
 import {
@@ -13,8 +14,9 @@ import { type Outgoing, RemotingClient } from '../../remoting/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
 import { requestOf } from '../../simulation/life/group-client.ts';
 import type { Host } from '../../simulation/mod.ts';
+import { ADMIN } from '../../test/cluster/spec.ts';
 import { pullHeader, sendHeader } from '../../test/fakes/broker-world.ts';
-import { ADMIN, ClosedCluster, ENFORCED_TLS } from '../../test/fakes/closed-cluster.ts';
+import { ENFORCED_TLS, withClosedCluster } from '../../test/fakes/closed-cluster.ts';
 import { Group } from '../../test/fakes/group-world.ts';
 
 const { HEART_BEAT, SEND_MESSAGE, UNREGISTER_CLIENT } = brokerRequests;
@@ -261,7 +263,7 @@ test('a broker refuses connections to the port of the group while it is cut off'
 });
 
 test('a signed client with TLS moves, unless its user has a quota of connections', () =>
-  ClosedCluster.run({ all: ENFORCED_TLS, brokers: ['groupListenPort=10913'] }, async (cluster) => {
+  withClosedCluster({ all: ENFORCED_TLS, brokers: ['groupListenPort=10913'] }, async (cluster) => {
     const slave = `${cluster.brokerHosts.find((one) => one !== cluster.masterHost)?.name}:10913`;
     const moves = async (username: string, quota: object): Promise<boolean> => {
       const user = { username, password: 'a-password', userType: 'Super', quota };

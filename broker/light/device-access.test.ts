@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { responseCodes } from '../../protocol/mod.ts';
-import { ClosedCluster } from '../../test/fakes/closed-cluster.ts';
+import { withClosedCluster } from '../../test/fakes/closed-cluster.ts';
 import { Application, BROKER_SETTINGS } from '../../test/teams/team.ts';
 
 const OWN = '%LMQ%ns%GID@@@02:00.7';
@@ -19,7 +19,7 @@ const READS = [
 ] as const;
 
 test('the rules for a device and for its namespace cover no other device', () =>
-  ClosedCluster.run({ brokers: BROKER_SETTINGS }, async (cluster) => {
+  withClosedCluster({ brokers: BROKER_SETTINGS }, async (cluster) => {
     const rules = [OWN, 'ns%*'].flatMap((name) => [
       `Allow All Topic:${name}`,
       `Allow All Group:${name}`,

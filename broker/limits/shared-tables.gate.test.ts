@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ClosedCluster } from '../../test/fakes/closed-cluster.ts';
+import { withClosedCluster } from '../../test/fakes/closed-cluster.ts';
 import { countAccepted, LimitedTenant } from '../../test/teams/limited-tenant.ts';
 
 const at = 'small:10911';
@@ -30,10 +30,14 @@ const TABLES: Record<string, (tenant: LimitedTenant, name: string) => Promise<un
 test.each(Object.entries(TABLES))(
   'a tenant with ever more %s leaves room for another',
   (noun, add) =>
-    ClosedCluster.run({}, async (cluster) => {
+    withClosedCluster({}, async (cluster) => {
       const alpha = await new LimitedTenant(cluster).create();
       const beta = await new LimitedTenant(cluster, 'beta').create();
-      await cluster.addGroup('small', ['topicsMax=1000', 'maxLiteSubscriptionCount=8'], 512 * 2048);
+      await cluster.startGroup(
+        'small',
+        ['topicsMax=1000', 'maxLiteSubscriptionCount=8'],
+        512 * 2048,
+      );
       const accepted = await countAccepted(`Cannot add ${noun} for alpha`, async (index) => {
         await add(alpha, `alpha-${index}`);
         await cluster.sleep(100);

@@ -1,8 +1,7 @@
 import { expect, test } from 'vitest';
 import { brokerRequests, responseCodes } from '../../protocol/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { ProxiedCluster, pull, TOPIC } from '../../simulation/clusters/proxied-cluster.ts';
-import { brokerProgram, SMALL_FILES } from '../../simulation/clusters/servers.ts';
+import { pull, TOPIC, withProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { brokerConfig, pullHeader, sendHeader, withBroker } from '../../test/fakes/broker-world.ts';
 import { startBroker } from '../main.ts';
@@ -41,14 +40,14 @@ test('a broker that has moved refuses requests for another one, also after equal
   }));
 
 test('our client and the proxy never read the queue of one group from another, which has not moved', () =>
-  ProxiedCluster.run({ brokers: 2 }, async (cluster, grpc) => {
+  withProxiedCluster({ brokers: 2 }, async (cluster, grpc) => {
     const [first, second] = cluster.brokers as [Host, Host];
     const pullFrom = async ({ name }: Host) =>
       (await pull(grpc, { messageQueue: { topic: TOPIC, id: 0, broker: { name } } })).code;
     expect(await pullFrom(second)).toBe('MESSAGE_NOT_FOUND');
     const groups: string[] = [];
     await using _consumer = await cluster.consumer({
-      nameServers: 'names:9876',
+      nameServers: 'names0:9876',
       group: 'g',
       subscriptions: { [TOPIC.name]: '*' },
       startFrom: 'first',
@@ -57,11 +56,9 @@ test('our client and the proxy never read the queue of one group from another, w
     await cluster.sleep(1000);
 
     // A new group begins at the address of the second, and the name server stays silent about that.
-    cluster.nameServer.kill();
+    cluster.server('names0').kill();
     second.kill();
-    second.start(
-      brokerProgram(second, [...SMALL_FILES, 'brokerName=new', 'storePathRootDir=/new']),
-    );
+    cluster.server(second.name).restart(['brokerName=new', 'storePathRootDir=/new']);
     await cluster.sleep(1000);
     const header = sendHeader({ topic: TOPIC.name });
     for (const { name } of [first, second]) {

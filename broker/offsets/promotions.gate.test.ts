@@ -8,7 +8,9 @@ import { codeOf, pull as pullAt } from '../../simulation/clusters/proxied-cluste
 import { Prng } from '../../simulation/core/prng.ts';
 import { type Fields, pullOf, requestOf } from '../../simulation/life/group-client.ts';
 import { MESSAGE_MODELS, RunningConsumer } from '../../simulation/life/running-consumer.ts';
-import { type SiteName, SitePair } from '../../test/fakes/site-pair.ts';
+import { type Site } from '../../test/cluster/spec.ts';
+import type { SitePair } from '../../test/fakes/site-pair.ts';
+import { startSites } from '../../test/fakes/site-pair.ts';
 import { byForm, firstSeed } from '../../test/form.ts';
 
 const HOUR_MS = 3_600_000;
@@ -18,7 +20,7 @@ const { PULL_OFFSET_MOVED, SUCCESS } = responseCodes;
 
 class Sites {
   readonly pair: SitePair;
-  primary: SiteName = 'east';
+  primary: Site = 'east';
   #count = 0;
 
   private constructor(pair: SitePair) {
@@ -26,10 +28,10 @@ class Sites {
   }
 
   static async start(): Promise<Sites> {
-    return new Sites(await SitePair.start({ east: LIGHT, west: LIGHT }));
+    return new Sites(await startSites({ east: LIGHT, west: LIGHT }));
   }
 
-  get other(): SiteName {
+  get other(): Site {
     return this.primary === 'east' ? 'west' : 'east';
   }
 
@@ -54,12 +56,12 @@ class Sites {
 
   /** The former primary goes on. */
   async splitAndPromote(): Promise<void> {
-    const { brokers, simulation } = this.pair;
+    const { simulation } = this.pair;
     await simulation.run(1000);
     simulation.network.partition('east-a', 'west-a');
     await simulation.run(6000);
     this.primary = this.other;
-    const epoch = brokers.get(`${this.primary}-a`)?.site?.report.epoch ?? 0;
+    const epoch = this.pair.server(`${this.primary}-a`).broker.site?.report.epoch ?? 0;
     const { code } = await this.ask('PROMOTE_SITE', { generation: generationOf(epoch) });
     assert(code === SUCCESS, 'a promotion');
     await simulation.run(200);
@@ -73,7 +75,8 @@ class Sites {
   async restart(): Promise<void> {
     this.pair.startBroker(this.primary, 'a');
     await this.pair.simulation.run(4000);
-    const isMaster = () => this.pair.brokers.get(`${this.primary}-a`)?.role.isMaster === true;
+    const isMaster = () =>
+      this.pair.server(`${this.primary}-a`).running.broker?.role.isMaster === true;
     await this.pair.simulation.run(20_000, isMaster);
   }
 
@@ -84,7 +87,7 @@ class Sites {
   }
 
   pass(hours: number): Promise<void> {
-    for (const host of this.pair.hosts.values()) host.jumpClock(hours * HOUR_MS);
+    for (const { host } of this.pair.servers) host.jumpClock(hours * HOUR_MS);
     return this.pair.simulation.run(10_000);
   }
 }
@@ -99,7 +102,7 @@ function consumersOf(sites: Sites): RunningConsumer[] {
   );
 }
 
-async function act(sites: Sites, prng: Prng, consumer: RunningConsumer, site?: SiteName) {
+async function act(sites: Sites, prng: Prng, consumer: RunningConsumer, site?: Site) {
   if (site !== undefined) consumer.client = sites.connect(site);
   for (let left = prng.below(5); left > 0; left--) {
     const step = prng.pick(['pull', 'pull', 'consume', 'commit', 'beat', 'restart'] as const);

@@ -2,14 +2,15 @@ import { expect, test } from 'vitest';
 import { brokerRequests } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { NetworkError } from '../../runtime/mod.ts';
-import { ClosedCluster, SERVERS } from '../../test/fakes/closed-cluster.ts';
+import { SERVERS } from '../../test/cluster/spec.ts';
+import { withClosedCluster } from '../../test/fakes/closed-cluster.ts';
 import { plantBug } from '../../test/fakes/planted-bug.ts';
 import { isShared } from './log-comparison.ts';
 
 test('a record that the master has, but does not show, is no reason to cut the log', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     const { masterHost } = cluster;
-    const store = cluster.brokers.get(masterHost)?.store;
+    const store = cluster.brokerOn(masterHost)?.store;
     if (store === undefined) throw new Error('There is no master');
     const compare = (user: typeof SERVERS | undefined, offset: number) => {
       const client = new RemotingClient(cluster.runtimeOf(user));

@@ -7,7 +7,7 @@ import { Cluster, ONE_CONTROLLER } from '../../simulation/life/cluster.ts';
 import { DledgerCluster } from '../../simulation/life/dledger-cluster.ts';
 import { GroupClient } from '../../simulation/life/group-client.ts';
 import type { Host } from '../../simulation/mod.ts';
-import { ActingWorld, QUEUE } from '../../test/fakes/acting-world.ts';
+import { QUEUE, withActingPair } from '../../test/fakes/acting-world.ts';
 import { Group } from '../../test/fakes/group-world.ts';
 import { byForm, firstSeed } from '../../test/form.ts';
 
@@ -162,7 +162,7 @@ test('a replica that gets no record follows the start that its master reports', 
 });
 
 test('a configured slave with a full disk keeps what a group has not read', () =>
-  ActingWorld.run({ both: [] }, async (world) => {
+  withActingPair({ both: [] }, async (world) => {
     const group = JSON.stringify({ groupName: QUEUE.consumerGroup });
     await world.ask(MASTER, 'UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', {}, group);
     for (let count = 0; count < 30; count++) await world.send('x'.repeat(15_000));
@@ -192,7 +192,7 @@ test.each([
   [MASTER, SLAVE],
   [SLAVE, MASTER],
 ])('a configured slave removes what has expired for both brokers: first for %s', (first, second) =>
-  ActingWorld.run({ both: [] }, async (world) => {
+  withActingPair({ both: [] }, async (world) => {
     const startAfterExpiryOn = async (broker: string): Promise<number> => {
       await world.ask(broker, 'UPDATE_BROKER_CONFIG', {}, 'fileReservedTime=0');
       for (const asked of [MASTER, SLAVE]) {

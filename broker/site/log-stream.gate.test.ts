@@ -1,5 +1,6 @@
 import { expect, test, vi } from 'vitest';
-import { SitePair } from '../../test/fakes/site-pair.ts';
+import type { SitePair } from '../../test/fakes/site-pair.ts';
+import { startSites } from '../../test/fakes/site-pair.ts';
 import { LogStream } from './log-stream.ts';
 
 const BODY = '.'.repeat(30_000);
@@ -9,25 +10,25 @@ const NO_RETENTION = [
   'flushConsumerOffsetInterval=1000',
   'cleanResourceInterval=200',
 ];
-const statusOf = (pair: SitePair, name: string) => pair.brokers.get(name)?.site?.status;
+const statusOf = (pair: SitePair, name: string) => pair.server(name).running.broker?.site?.status;
 
 /** The log has lost its first file, with 240 KB of a compacted topic, while the standby was down. */
 async function startWithGap(): Promise<SitePair> {
-  const pair = await SitePair.start({ east: NO_RETENTION });
+  const pair = await startSites({ east: NO_RETENTION });
   const [client, { simulation }] = [pair.clientOf('east-a'), pair];
-  pair.hosts.get('west-a')?.kill();
+  pair.server('west-a').kill();
   await simulation.settle(client.createTopic('prices', '+cleanup.policy=COMPACTION'));
   for (let key = 0; key < 9; key++) {
     await simulation.settle(client.send('prices', BODY, `KEYS\u0001${key}\u0002`));
   }
-  const store = pair.brokers.get('east-a')?.store;
+  const store = pair.server('east-a').running.broker?.store;
   for (let count = 0; count < 100 && store?.minOffset === 0; count++) await simulation.run(1000);
   return pair;
 }
 
 test('waiting for a low limit does not end the connection, and a new limit holds at once', async () => {
   const pulse = ['haHousekeepingInterval=2500', 'haSendHeartbeatInterval=500'];
-  const pair = await SitePair.start({ east: pulse, west: pulse });
+  const pair = await startSites({ east: pulse, west: pulse });
   const setLimit = (bytes: number) =>
     pair.simulation.settle(
       pair.clientOf('west-a').ask('UPDATE_BROKER_CONFIG', {}, `otherSiteBytesPerSecond=${bytes}`),

@@ -1,12 +1,15 @@
 /** One of two sites returns with other disks, in each way that people try, with or without its link. */
+
 import { expect, test } from 'vitest';
 import { generationOf } from '../../protocol/bodies/mod.ts';
 import { STORE } from '../../simulation/clusters/servers.ts';
 import { Prng } from '../../simulation/core/prng.ts';
 import type { Host } from '../../simulation/host.ts';
-import { type SiteName, SitePair } from '../../test/fakes/site-pair.ts';
+import { serversOf } from '../../test/cluster/running-cluster.ts';
+import { type Site } from '../../test/cluster/spec.ts';
+import type { SitePair } from '../../test/fakes/site-pair.ts';
+import { startSites } from '../../test/fakes/site-pair.ts';
 import { byForm, firstSeed } from '../../test/form.ts';
-import type { Broker } from '../mod.ts';
 
 const BACKUPS = ['backupEndpoint=s3', 'backupId=one', 'backupSchedule=*/2 * * * * *'];
 const RESTORE = ['restoreEndpoint=s3', 'restoreCluster=DefaultCluster', 'restoreGroup=a'];
@@ -25,9 +28,11 @@ class Story {
   }
 
   readonly run = (ms: number, until?: () => boolean) => this.pair.simulation.run(ms, until);
-  readonly broker = (site: SiteName) => this.pair.brokers.get(`${site}-a`) as Broker;
-  readonly hosts = (site: SiteName) =>
-    [`${site}-a`, `${site}0`].map((name) => this.pair.hosts.get(name)) as [Host, Host];
+  readonly broker = (site: Site) => this.pair.server(`${site}-a`).broker;
+  readonly hosts = (site: Site) =>
+    [this.pair.server(`${site}-a`), ...serversOf(this.pair, 'controller', site)].map(
+      ({ host }) => host,
+    ) as [Host, Host];
 
   readonly isPair = (): boolean => {
     const reports = [this.broker('east'), this.broker('west')].map(({ site }) => site?.report);
@@ -36,7 +41,7 @@ class Story {
   };
 
   /** Resolves with whether the site has taken the messages. */
-  async send(site: SiteName, count: number, bytes = 0): Promise<boolean> {
+  async send(site: Site, count: number, bytes = 0): Promise<boolean> {
     for (let left = count; left > 0; left--) {
       const body = `message-${this.#count++}!`;
       if ((await this.pair.send(`${site}-a`, body.padEnd(bytes))) === undefined) return false;
@@ -46,14 +51,16 @@ class Story {
     return true;
   }
 
-  async expire(primary: SiteName): Promise<void> {
+  async expire(primary: Site): Promise<void> {
     await this.send(primary, 24, 30_000);
     await this.run(12_000);
-    for (const { store } of this.pair.brokers.values()) store.retention.removeBefore(524_288, true);
+    for (const { running } of this.pair.servers) {
+      running.broker?.store.retention.removeBefore(524_288, true);
+    }
     this.bodies = [];
   }
 
-  rebuild(site: SiteName, settings: string[], disks: ReturnType<Host['snapshot']>[] = []): void {
+  rebuild(site: Site, settings: string[], disks: ReturnType<Host['snapshot']>[] = []): void {
     for (const [at, host] of this.hosts(site).entries()) {
       host.kill();
       host.replaceDisk(disks[at]);
@@ -62,7 +69,7 @@ class Story {
     this.pair.startBroker(site, 'a', settings);
   }
 
-  async promote(site: SiteName): Promise<void> {
+  async promote(site: Site): Promise<void> {
     const generation = generationOf(this.broker(site).replication.core.epoch);
     const { direct } = this.pair.connect(site);
     await this.pair.simulation.settle(direct.site.promote(`${site}-a:10911`, generation));
@@ -92,11 +99,11 @@ class Story {
 function draw(seed: number) {
   const prng = new Prng(seed);
   const disks = DISKS[seed % DISKS.length];
-  const [primary, victim] = [0, 1].map(() => prng.pick(['east', 'west'])) as [SiteName, SiteName];
+  const [primary, victim] = [0, 1].map(() => prng.pick(['east', 'west'])) as [Site, Site];
   const [isAged, isCutOff, isPromoted] = [0, 1, 2].map(() => prng.chance(1, 2));
   // Without this option, a broker with the store of the other site does not start.
   const asStandby = disks === 'of the other site' || prng.chance(1, 3);
-  const other: SiteName = victim === 'east' ? 'west' : 'east';
+  const other: Site = victim === 'east' ? 'west' : 'east';
   const sizes = { restarts: prng.below(3), sends: prng.pick([1, 30]) };
   return { seed, disks, primary, victim, other, isAged, isCutOff, isPromoted, asStandby, ...sizes };
 }
@@ -104,7 +111,7 @@ function draw(seed: number) {
 /** Ends when the victim has run with its new disks for a while. */
 async function tell(plan: ReturnType<typeof draw>): Promise<Story> {
   const { disks, other, primary, victim } = plan;
-  const story = new Story(await SitePair.start());
+  const story = new Story(await startSites());
   const { pair } = story;
   if (disks === 'backup') pair.startBroker('east', 'a', BACKUPS);
   await story.run(2000);
@@ -161,7 +168,7 @@ test.each([...Array.from({ length: SEEDS }, (_, at) => draw(firstSeed + at)), SI
 );
 
 test('a standby that starts from a backup copies only what came later, and can take over', async () => {
-  const story = new Story(await SitePair.start({ east: BACKUPS }));
+  const story = new Story(await startSites({ east: BACKUPS }));
   await story.send('east', 30, 30_000);
   await story.run(5000);
   story.pair.startBroker('east', 'a', ['backupEndpoint=']);
@@ -178,7 +185,7 @@ test('a standby that starts from a backup copies only what came later, and can t
 test.each([false, true])(
   'a standby gets a record from the primary that none of its brokers has intact; closed: %j',
   async (isClosed) => {
-    const story = new Story(await SitePair.start({ isClosed }));
+    const story = new Story(await startSites({ isClosed }));
     const { pair } = story;
     await story.send('east', 5, 1000);
     await story.run(35_000);
@@ -189,8 +196,8 @@ test.each([false, true])(
     pair.startBroker('west', 'a');
     pair.startBroker('west', 'a2', ['brokerName=a', 'otherSiteAddr=east-a:10911']);
     await story.run(15_000);
-    const copy = pair.hosts.get('west-a2')?.readFile(path);
-    expect([copy?.includes('message-2!'), copy?.includes('message-4!')]).toEqual([true, true]);
+    const copy = pair.server('west-a2').host.readFile(path);
+    expect([copy.includes('message-2!'), copy.includes('message-4!')]).toEqual([true, true]);
   },
 );
 
@@ -199,7 +206,7 @@ test.each([
   { hasJournal: true, restarts: true },
   { hasJournal: false, restarts: false },
 ])('a standby that is promoted in its first copy serves what it has: %j', async (plan) => {
-  const story = new Story(await SitePair.start());
+  const story = new Story(await startSites());
   const { pair } = story;
   if (!plan.hasJournal) {
     for (const host of story.hosts('west')) host.kill();

@@ -12,17 +12,10 @@ import { decodeRecords, nameServerRequests, PULL_FLAG, responseCodes } from '../
 import { RemotingClient } from '../../remoting/mod.ts';
 import { readText } from '../../runtime/mod.ts';
 import { SMALL_FILES } from '../../simulation/clusters/servers.ts';
-import { type Host, Simulation } from '../../simulation/mod.ts';
 import { pullHeader, STORE, sendHeader, withBroker } from '../../test/fakes/broker-world.ts';
 import { StaticTopic, TOPIC } from '../../test/fakes/static-topic.ts';
 
 const { NOT_LEADER_FOR_QUEUE, PULL_NOT_FOUND, SUCCESS } = responseCodes;
-
-async function started(...brokers: string[]): Promise<StaticTopic> {
-  const topic = new StaticTopic(new Simulation(1), brokers);
-  await topic.start(...brokers);
-  return topic;
-}
 
 /** Sends a message and returns the offset that the sender is told. */
 async function send(topic: StaticTopic, broker: string, body: string, queueId = 0) {
@@ -62,7 +55,7 @@ async function readAll(topic: StaticTopic, broker: string, queueId = 0, from = 0
 const commit = { consumerGroup: 'TOOLS_CONSUMER', topic: TOPIC, queueId: 0 };
 
 test('a queue that moves from broker to broker keeps its messages, offsets and groups', async () => {
-  const topic = await started('a', 'b', 'c');
+  const topic = await StaticTopic.start(['a', 'b', 'c']);
   await topic.create('a');
   const sent: [string, number][] = [];
   for (const body of ['1', '2', '3']) sent.push([body, await send(topic, 'a', body)]);
@@ -90,7 +83,7 @@ test('a queue that moves from broker to broker keeps its messages, offsets and g
 });
 
 test('a message whose delay ends after its queue has moved reaches consumers that moved too', async () => {
-  const topic = await started('a', 'b', 'c');
+  const topic = await StaticTopic.start(['a', 'b', 'c']);
   await topic.create('a');
   const header = sendHeader({ topic: TOPIC, properties: 'DELAY\u00012\u0002KEYS\u0001k\u0002' });
   await topic.ask('a', 'SEND_MESSAGE', header, Buffer.from('late'));
@@ -107,15 +100,14 @@ test('a message whose delay ends after its queue has moved reaches consumers tha
 
 test('a late message is repeated, but rarely, while its new broker has no slave to confirm it', async () => {
   const settings = ['brokerRole=SYNC_MASTER', ...SMALL_FILES];
-  const topic = new StaticTopic(new Simulation(1), ['a', 'b'], settings);
-  await topic.start('a', 'b');
+  const topic = await StaticTopic.start(['a', 'b'], { settings: { broker: settings } });
   await topic.ask('a', 'UPDATE_BROKER_CONFIG', {}, Buffer.from('inSyncReplicas=1'));
   await topic.create('a');
   const header = sendHeader({ topic: TOPIC, properties: 'DELAY\u00012\u0002' });
   await topic.ask('a', 'SEND_MESSAGE', header, Buffer.from('late'));
   await topic.move(0, 'b');
   await topic.simulation.run(60_000);
-  const host = topic.hosts.get('b') as Host;
+  const host = topic.cluster.server('b').host;
   const [log = ''] = host.filesIn('/').filter((path) => path.includes('/commitlog/'));
   expect(host.readFile(log).toString('latin1').match(/late/g)).toHaveLength(5);
 });
@@ -146,13 +138,13 @@ test('a mapping is stored as the Java broker stores it', async () => {
 });
 
 test('mappings are still there after a crash of the brokers', async () => {
-  const topic = await started('a', 'b');
+  const topic = await StaticTopic.start(['a', 'b']);
   await topic.create('a');
   const first = await send(topic, 'a', '1');
   await topic.move(0, 'b');
   const second = await send(topic, 'b', '2');
-  for (const host of topic.hosts.values()) host.kill();
-  await topic.start('a', 'b');
+  for (const name of ['a', 'b']) topic.cluster.server(name).kill();
+  await topic.heal();
   const all = await readAll(topic, 'b');
   expect(all).toEqual([
     ['1', first],
@@ -161,7 +153,7 @@ test('mappings are still there after a crash of the brokers', async () => {
 });
 
 test('only the broker of a queue takes messages and pulls for it, and clients find it', async () => {
-  const topic = await started('a', 'b');
+  const topic = await StaticTopic.start(['a', 'b']);
   await topic.create('a', 'b');
   await topic.move(0, 'b');
   const header = sendHeader({ topic: TOPIC, queueId: 0 });
@@ -183,7 +175,7 @@ test('only the broker of a queue takes messages and pulls for it, and clients fi
 });
 
 test('a consumer that waits for messages of a logical queue gets the next one', async () => {
-  const topic = await started('a', 'b');
+  const topic = await StaticTopic.start(['a', 'b']);
   await topic.create('a');
   await topic.move(0, 'b');
   const offset = await send(topic, 'b', '1');
@@ -202,14 +194,14 @@ test('a consumer that waits for messages of a logical queue gets the next one', 
 });
 
 test('a consumer also waits for a message of an earlier part that cannot be read at once', async () => {
-  const topic = await started('a', 'b');
+  const topic = await StaticTopic.start(['a', 'b']);
   await topic.create('a');
   for (const body of ['1', '2']) await send(topic, 'a', body);
   for (const broker of ['b', 'a']) await topic.move(0, broker);
-  const host = topic.hosts.get('a') as Host;
+  const host = topic.cluster.server('a').host;
   await topic.simulation.run(60_000);
   host.kill();
-  await topic.start('a');
+  await topic.heal();
   host.flipBit(`${STORE}/consumequeue/${TOPIC}/0/${'0'.repeat(20)}`, 0, 7);
   const sysFlag = PULL_FLAG.subscription | PULL_FLAG.suspend;
   const header = pullHeader({ topic: TOPIC, sysFlag, suspendTimeoutMillis: 10_000 });
@@ -217,7 +209,7 @@ test('a consumer also waits for a message of an earlier part that cannot be read
 });
 
 test('a mapping that is older than the known one is refused, unless it is forced', async () => {
-  const topic = await started('a');
+  const topic = await StaticTopic.start(['a']);
   await topic.create('a');
   const { code, remark } = await topic.map('a', 0);
   expect(code).toBe(responseCodes.SYSTEM_ERROR);
@@ -228,7 +220,7 @@ test('a mapping that is older than the known one is refused, unless it is forced
 });
 
 test('the settings of a topic contain its mapping for those who ask for logical queues', async () => {
-  const topic = await started('a');
+  const topic = await StaticTopic.start(['a']);
   await topic.create('a', 'a');
   const mappingFor = async (lo: boolean) => {
     const { body } = await topic.ask('a', 'GET_TOPIC_CONFIG', { topic: TOPIC, lo });
@@ -242,7 +234,7 @@ test('the settings of a topic contain its mapping for those who ask for logical 
 });
 
 test('the answer to a message that is sent again names the logical queue, as the first one did', async () => {
-  const topic = await started('a', 'b');
+  const topic = await StaticTopic.start(['a', 'b']);
   await topic.create('a');
   await topic.move(0, 'b');
   const sent = (queueId: number) => {

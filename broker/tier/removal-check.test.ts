@@ -1,7 +1,7 @@
 /** An entry of the catalog frees no file: each broker must first find the objects in its own bucket. */
 import { expect, test } from 'vitest';
 import type { Host } from '../../simulation/mod.ts';
-import { SitePair } from '../../test/fakes/site-pair.ts';
+import { startSites } from '../../test/fakes/site-pair.ts';
 import {
   fill,
   hasOneLogFile,
@@ -107,7 +107,7 @@ test('a new master does not show that a read failed while it was a replica', asy
 
 /** The standby has a bucket of its own, which nothing fills. */
 async function withTwoBuckets() {
-  const pair = await SitePair.start({ east: TIERED_SITE, west: TIERED_SITE });
+  const pair = await startSites({ east: TIERED_SITE, west: TIERED_SITE });
   const [east, west] = [pair.bucket.openedBy.bind(pair.bucket), new MemoryBucket()];
   pair.bucket.openedBy = (by, ...rest) =>
     by.startsWith('west') ? west.openedBy(by, ...rest) : east(by, ...rest);
@@ -116,7 +116,7 @@ async function withTwoBuckets() {
   const sent = await fill(pair, 'east-a', 'order', 40);
   await waitUntilTiered(pair, 'east-a');
   await pair.simulation.run(10_000);
-  expect(pair.brokers.get('west-a')?.store.minOffset).toBe(0);
+  expect(pair.server('west-a').running.broker?.store.minOffset).toBe(0);
   return { pair, sent, west };
 }
 
@@ -130,7 +130,7 @@ test('a standby keeps its files until the objects have reached its own bucket', 
 test('a standby that takes over uploads the files that its bucket lacks', async () => {
   const { pair, sent } = await withTwoBuckets();
   await pair.switchTo('west');
-  await pair.simulation.run(120_000, () => hasOneLogFile(pair.brokers.get('west-a')));
+  await pair.simulation.run(120_000, () => hasOneLogFile(pair.server('west-a').running.broker));
   await waitUntilTiered(pair, 'west-a');
   expect(await readNames(pair, 'west-a')).toEqual(sent);
 });

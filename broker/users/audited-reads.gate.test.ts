@@ -6,7 +6,9 @@ import {
   parseOffsetMessageId,
   TOOLS_GROUP,
 } from '../../protocol/mod.ts';
-import { ADMIN, ClosedCluster } from '../../test/fakes/closed-cluster.ts';
+import { ADMIN } from '../../test/cluster/spec.ts';
+import type { ClosedCluster } from '../../test/fakes/closed-cluster.ts';
+import { withClosedCluster } from '../../test/fakes/closed-cluster.ts';
 
 const FIELDS = {
   topic: 'orders',
@@ -46,7 +48,7 @@ const asPerson = (user: Credentials, name: string) => ({
 });
 
 test('reads of tools and people are logged without bodies, and consuming is not', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     const { ask, lines, offset, user } = await watch(cluster);
     const query = { key: 'order-1', maxNum: '1', beginTimestamp: '0', endTimestamp: '1' };
     expect(String((await ask(user, 'PULL_MESSAGE')).body)).toContain('for orders');
@@ -58,7 +60,7 @@ test('reads of tools and people are logged without bodies, and consuming is not'
     await ask(user, 'VIEW_MESSAGE_BY_ID', { offset, topic: 'decoy' });
     await ask(user, 'QUERY_MESSAGE', query);
     await ask(user, 'PEEK_MESSAGE');
-    await ask(user, 'PULL_MESSAGE', { ...OF_TOOLS, bname: 'group' }, 'proxy:8080');
+    await ask(user, 'PULL_MESSAGE', { ...OF_TOOLS, bname: 'group' }, 'proxy0:8080');
     expect(lines()).toEqual(
       [
         '"PULL_MESSAGE","user":"ops".*"orders".*queue 0: 0-1',
@@ -76,14 +78,14 @@ test('reads of tools and people are logged without bodies, and consuming is not'
 test.each(['its period', 'the broker'])(
   'a flood makes few lines, and a read within it shows when %s ends',
   (ending) =>
-    ClosedCluster.run({}, async (cluster) => {
+    withClosedCluster({}, async (cluster) => {
       const { ask, lines, user } = await watch(cluster);
       for (let at = 0; at < 200; at++) {
         const topic = at === 150 ? 'salaries' : `${at % 9 === 0 ? '%LMQ%' : ''}decoy-${at}`;
         await ask(asPerson(user, `p${at % 5}`), 'PULL_MESSAGE', { topic, queueId: `${at % 150}` });
       }
       if (ending === 'its period') await cluster.sleep(10_000);
-      else await cluster.brokers.get(cluster.masterHost)?.close();
+      else await cluster.masterBroker.close();
       expect(lines()).toHaveLength(21);
       expect(lines().at(-1)).toMatch(/"ops".*"salaries","reads":1,"offsets":\["queue 0: 0-1"\]/);
       expect(lines().at(-1)?.length).toBeLessThan(2000);

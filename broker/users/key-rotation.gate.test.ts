@@ -1,17 +1,16 @@
 /** Stored passwords, while the brokers of a cluster have different key files. */
+
 import { expect, test } from 'vitest';
 import { storedUser, userChanges } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, type Credentials, roleCredentials } from '../../protocol/mod.ts';
 import { replaceFile } from '../../runtime/mod.ts';
 import { brokerProgram, SMALL_FILES, STORE } from '../../simulation/clusters/servers.ts';
+import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
 import type { Host } from '../../simulation/mod.ts';
-import {
-  ADMIN,
-  CLOSED,
-  ClosedCluster,
-  NAME_SERVER,
-  SERVERS,
-} from '../../test/fakes/closed-cluster.ts';
+import { WITH_USERS } from '../../test/cluster/layout.ts';
+import { ADMIN, SERVERS } from '../../test/cluster/spec.ts';
+import type { ClosedCluster } from '../../test/fakes/closed-cluster.ts';
+import { withClosedCluster } from '../../test/fakes/closed-cluster.ts';
 import { metricsPageOf } from '../../test/fakes/metrics-page.ts';
 import { ENCRYPTING, filesWith, idOf, KEY_PATH, keyLine } from '../../test/stores/keys.ts';
 import type { BrokerConfig } from '../config.ts';
@@ -35,7 +34,7 @@ function run(
     // Without this line, `none` in the other file would not give plain passwords.
     '/servers/passwordKeys': () => 'none',
   };
-  return ClosedCluster.run(
+  return withClosedCluster(
     { brokers: [ENCRYPTING, 'serverUserPath=/servers'], mounted },
     async (it) => {
       const mount: Mount = (hosts, ...lines) => {
@@ -63,7 +62,7 @@ async function restart(it: ClosedCluster, hosts: readonly Host[]): Promise<void>
 }
 
 function neededKeys({ brokers }: ClosedCluster): string[] {
-  const pages = Array.from(brokers.values(), ({ registry }) => metricsPageOf(registry)).join('');
+  const pages = brokers.map(({ registry }) => metricsPageOf(registry)).join('');
   const rows = pages.matchAll(/^gantry_encryption_key_needed.*key="(\w+)".* 1$/gm);
   return Array.from(rows, ([, id = '']) => id);
 }
@@ -119,7 +118,7 @@ test('a new master without the key refuses the password, and keeps it through ch
     await using users = it.users;
     await users.updateUser(it.master, 'shop', { quota: { connections: 9 } });
     expect(filesWith(text, it.masterHost)).toContain(FILE);
-    const other = await it.addGroup('other', [ENCRYPTING]);
+    const other = await it.startGroup('other', [ENCRYPTING]);
     expect(await admits(it, shop, other)).toBe(false);
     await mount([it.masterHost], TWO, ONE);
     expect([await admits(it, shop), await admits(it, shop, other)]).toEqual([true, true]);
@@ -128,7 +127,7 @@ test('a new master without the key refuses the password, and keeps it through ch
 test('a start without the key is not ready, until the key is there or is given up', () =>
   run(ONE, async (it, mount, shop) => {
     const hosts = it.brokerHosts;
-    const readiness = () => hosts.map((host) => it.brokers.get(host)?.ready());
+    const readiness = () => hosts.map((host) => it.brokerOn(host)?.ready());
     for (const host of hosts) host.kill();
     await mount(hosts, TWO);
     await restart(it, hosts);
@@ -147,7 +146,7 @@ test('a start without the key is not ready, until the key is there or is given u
 
 test('groups with different keys share users, and one mends what the other cannot read', () =>
   run(ONE, async (it, mount, shop) => {
-    const other = await it.addGroup('other', [ENCRYPTING]);
+    const other = await it.startGroup('other', [ENCRYPTING]);
     other.kill();
     await mount([other], TWO);
     await restart(it, [other]);
@@ -161,7 +160,7 @@ test('groups with different keys share users, and one mends what the other canno
 
 test('an encrypted password is not valid for another user', () =>
   run(ONE, async (it, _, shop) => {
-    const other = await it.addGroup('other', [ENCRYPTING, 'brokerClusterName=apart']);
+    const other = await it.startGroup('other', [ENCRYPTING, 'brokerClusterName=apart']);
     const { users } = JSON.parse(it.masterHost.readFile(FILE).toString());
     replaceFile(other.boot().disk, FILE, JSON.stringify({ users: { ...users, copy: users.shop } }));
     await restart(it, [other]);
@@ -173,11 +172,16 @@ test('a group without a key file stores no password of an encrypted cluster', ()
   run(ONE, async (it, _, shop) => {
     await using users = it.users;
     await users.updateUser(it.master, 'admin', { quota: { connections: 99 } });
-    const other = await it.addGroup('other');
+    const other = await it.startGroup('other');
     const startWith = (...more: string[]): Promise<void> => {
       other.kill();
       other.start(
-        brokerProgram(other, [...CLOSED, ...SMALL_FILES, `namesrvAddr=${NAME_SERVER}`, ...more]),
+        brokerProgram(other, [
+          ...WITH_USERS,
+          ...SMALL_FILES,
+          `namesrvAddr=${NAME_SERVER}`,
+          ...more,
+        ]),
       );
       return it.sleep(5000);
     };
@@ -201,13 +205,13 @@ test('a group without a key file stores no password of an encrypted cluster', ()
 
 test('all but an unreadable password reaches groups and proxies, and no group loses its own', () =>
   run(ONE, async (it, mount, shop) => {
-    const other = await it.addGroup('other', [ENCRYPTING]);
+    const other = await it.startGroup('other', [ENCRYPTING]);
     const hosts = [...it.brokerHosts, other];
     const request = {
       code: brokerRequests.GET_MAX_OFFSET.code,
       fields: { topic: 'TBW102', queueId: '0', bname: 'group' },
     };
-    const proxyAdmits = async () => (await it.call(shop, request, 'proxy:8080')).code === 0;
+    const proxyAdmits = async () => (await it.call(shop, request, 'proxy0:8080')).code === 0;
     await using users = it.users;
     await users.updateUser(it.master, 'shop', { userType: 'Super' });
     await it.sleep(3000);
@@ -231,21 +235,23 @@ test('a replica with a new disk and a wrong key does not stay ready', () =>
     replica.kill();
     replica.replaceDisk();
     await mount([replica], TWO);
-    it.brokers.delete(replica);
     replica.restart();
     let isReady: boolean | undefined;
     for (let probes = 0; probes < 2000; probes++) {
       await it.sleep(5);
-      isReady = it.brokers.get(replica)?.ready();
+      isReady = it.brokerOn(replica)?.ready();
     }
     expect(isReady).toBe(false);
     await mount([replica], ONE);
-    expect(it.brokers.get(replica)?.ready()).toBe(true);
+    expect(it.brokerOn(replica)?.ready()).toBe(true);
   }));
 
 test('a group without a key file gets the passwords when the others stop encrypting', () =>
   run(ONE, async (it, mount, shop) => {
-    const others = [await it.addGroup('second', [ENCRYPTING]), await it.addGroup('third')] as const;
+    const others = [
+      await it.startGroup('second', [ENCRYPTING]),
+      await it.startGroup('third'),
+    ] as const;
     await mount(it.brokerHosts, 'none', ONE);
     expect(await admits(it, shop, others[1])).toBe(false);
     others[0].kill();

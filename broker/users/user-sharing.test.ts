@@ -2,7 +2,8 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { replaceFile } from '../../runtime/mod.ts';
 import { STORE } from '../../simulation/clusters/servers.ts';
-import { ClosedCluster } from '../../test/fakes/closed-cluster.ts';
+import type { ClosedCluster } from '../../test/fakes/closed-cluster.ts';
+import { withClosedCluster } from '../../test/fakes/closed-cluster.ts';
 import { UserSharing } from './user-sharing.ts';
 
 const GROUPS = 20;
@@ -17,8 +18,8 @@ async function findHolders(it: ClosedCluster, groups: readonly string[]): Promis
 }
 
 test('each group asks a few others for short answers, and a deletion in one reaches all', () =>
-  ClosedCluster.run({}, async (it) => {
-    await Promise.all(names.map((name) => it.addGroup(name)));
+  withClosedCluster({}, async (it) => {
+    await Promise.all(names.map((name) => it.startGroup(name)));
     await it.addUser('shop');
     await it.sleep(4 * ROUND_MS);
     expect(await findHolders(it, names)).toEqual(names);
@@ -34,9 +35,9 @@ test('each group asks a few others for short answers, and a deletion in one reac
   }));
 
 test('a change passes between groups whose neighbours all share no users', () =>
-  ClosedCluster.run({}, async (it) => {
+  withClosedCluster({}, async (it) => {
     const open = ['authenticationEnabled=false', 'authorizationEnabled=false'];
-    await Promise.all(names.map((name) => it.addGroup(name, name === 'g08' ? [] : open)));
+    await Promise.all(names.map((name) => it.startGroup(name, name === 'g08' ? [] : open)));
     await it.addUser('shop');
     await it.sleep(2 * ROUND_MS);
     expect(await findHolders(it, ['g08'])).toEqual(['g08']);
@@ -45,8 +46,8 @@ test('a change passes between groups whose neighbours all share no users', () =>
 test.each(['restarts', 'keeps running'])(
   'a group that %s learns of a deletion while all its neighbours have no power',
   (how) =>
-    ClosedCluster.run({}, async (it) => {
-      const hosts = await Promise.all(names.map((name) => it.addGroup(name)));
+    withClosedCluster({}, async (it) => {
+      const hosts = await Promise.all(names.map((name) => it.startGroup(name)));
       await it.addUser('shop');
       await it.sleep(4 * ROUND_MS);
       if (how === 'restarts') hosts[5]?.kill();
@@ -59,9 +60,9 @@ test.each(['restarts', 'keeps running'])(
 );
 
 test('a new group takes only those users of an older version that all groups have', () =>
-  ClosedCluster.run({}, async (it) => {
+  withClosedCluster({}, async (it) => {
     const settings = ['brokerClusterName=old'];
-    const hosts = await Promise.all(names.map((name) => it.addGroup(name, settings)));
+    const hosts = await Promise.all(names.map((name) => it.startGroup(name, settings)));
     const user = { password: 'p', policies: [], userStatus: 'enable', userType: 'Normal' };
     for (const [at, host] of hosts.entries()) {
       host.kill();
@@ -71,7 +72,7 @@ test('a new group takes only those users of an older version that all groups hav
       host.restart();
     }
     await it.sleep(2 * ROUND_MS);
-    await it.addGroup('z', settings);
+    await it.startGroup('z', settings);
     await using users = it.users;
     const copied = (await users.users('z:10911')).map(({ username }) => username);
     expect([copied.includes('kept'), copied.includes('shop')]).toEqual([true, false]);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { brokerRequests } from '../../protocol/mod.ts';
+import { ADMIN } from '../../test/cluster/spec.ts';
 import { withClientWorld } from '../../test/fakes/client-world.ts';
-import { ADMIN } from '../../test/fakes/closed-cluster.ts';
 import { Consumer, Producer, Reader } from '../mod.ts';
 
 type World = Parameters<Parameters<typeof withClientWorld>[1]>[0];

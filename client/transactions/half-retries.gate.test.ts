@@ -29,8 +29,8 @@ test('a half message that is sent again is delivered once', () =>
     network.partition(cluster.masterHost.name, 'clients', true);
     runtime.clock.after(2200, () => network.heal());
     expect((await producer.send(message, () => 'commit')).isConfirmed).toBe(true);
-    const store = cluster.brokers.get(cluster.masterHost)?.store;
-    expect(store?.topic('RMQ_SYS_TRANS_HALF_TOPIC').queue(0).nextOffset).toBe(2);
+    const store = cluster.masterBroker.store;
+    expect(store.topic('RMQ_SYS_TRANS_HALF_TOPIC').queue(0).nextOffset).toBe(2);
     let count = 0;
     const reading = { topic: 'orders', startFrom: 'first', onMessage: () => count++ } as const;
     await using _reader = await Reader.start(runtime, { ...asAdmin, ...reading });

@@ -3,8 +3,9 @@ import { expect, test } from 'vitest';
 import { GRPC_STATUS, GrpcClient } from '../../grpc/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import { SimulatedCollector } from '../../simulation/clusters/collector.ts';
-import { ProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
-import { ADMIN, ClosedCluster } from '../../test/fakes/closed-cluster.ts';
+import { withProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
+import { ADMIN } from '../../test/cluster/spec.ts';
+import { withClosedCluster } from '../../test/fakes/closed-cluster.ts';
 import { METRICS_PATH } from '../../test/opentelemetry/otlp.ts';
 
 const RELAY = [
@@ -24,7 +25,7 @@ async function exportTo(host: string, runtime: Runtime, bytes = 0, metadata: str
 }
 
 test('clients are told to send their metrics to the address by which they reach the proxy', () =>
-  ProxiedCluster.run({ proxySettings: RELAY }, async (cluster, client) => {
+  withProxiedCluster({ proxySettings: RELAY }, async (cluster, client) => {
     const accessPoint = { scheme: 3, addresses: [{ host: 'mq.example', port: 443 }] };
     const settings = { clientType: 1, accessPoint, publishing: { topics: [] } };
     const { responses } = client.open('Telemetry', { settings });
@@ -33,7 +34,7 @@ test('clients are told to send their metrics to the address by which they reach 
   }));
 
 test('only metrics of users reach the collector, with the headers of the proxy', () =>
-  ClosedCluster.run({ proxy: RELAY }, async (cluster) => {
+  withClosedCluster({ proxy: RELAY }, async (cluster) => {
     const collector = new SimulatedCollector(cluster.simulation.host('collector'));
     await cluster.sleep(1000);
     const signedWith = (password: string) => {
@@ -43,19 +44,21 @@ test('only metrics of users reach the collector, with the headers of the proxy',
       return Object.entries({ authorization, 'x-mq-date-time': time });
     };
     for (const metadata of [[], signedWith('wrong')]) {
-      expect(await exportTo('proxy', cluster.plain, 2, metadata)).toBe(GRPC_STATUS.UNAUTHENTICATED);
+      expect(await exportTo('proxy0', cluster.plain, 2, metadata)).toBe(
+        GRPC_STATUS.UNAUTHENTICATED,
+      );
     }
     expect(collector.metrics).toHaveLength(0);
-    expect(await exportTo('proxy', cluster.plain, 2, signedWith(ADMIN.secretKey))).toBe(0);
+    expect(await exportTo('proxy0', cluster.plain, 2, signedWith(ADMIN.secretKey))).toBe(0);
     expect([collector.metrics.length, collector.authorization]).toEqual([1, 'of the proxy']);
   }));
 
 test('a silent collector holds up only a few requests, and none is too large', () =>
-  ProxiedCluster.run({ proxySettings: RELAY }, async ({ runtime, simulation }) => {
+  withProxiedCluster({ proxySettings: RELAY }, async ({ runtime, simulation }) => {
     const collector = new SimulatedCollector(simulation.host('collector'));
     const { answer } = collector;
     collector.answer = () => false;
-    const send = (bytes: number) => exportTo('proxy-0', runtime, bytes);
+    const send = (bytes: number) => exportTo('proxy0', runtime, bytes);
     expect(await send(2 ** 20 + 2)).toBe(GRPC_STATUS.INVALID_ARGUMENT);
     const statuses = await Promise.all(Array.from({ length: 5 }, () => send(2 ** 20)));
     const { RESOURCE_EXHAUSTED: full, UNAVAILABLE: failed } = GRPC_STATUS;

@@ -9,9 +9,9 @@ import {
   codeOf,
   GROUP,
   message,
-  ProxiedCluster,
   send,
   TOPIC,
+  withProxiedCluster,
 } from '../../simulation/clusters/proxied-cluster.ts';
 import { CLIENT_TYPE } from '../api/messages.ts';
 
@@ -27,7 +27,7 @@ const settings = {
 };
 
 test('a consumer gets the order and the retries of its group', () =>
-  ProxiedCluster.run({}, async (cluster, client) => {
+  withProxiedCluster({}, async (cluster, client) => {
     const exponentialRetryPolicy = { initial: 1500, max: 9000, multiplier: 3 };
     await cluster.putGroup({
       consumeMessageOrderly: true,
@@ -54,7 +54,7 @@ test('a consumer gets the order and the retries of its group', () =>
   }));
 
 test('bad settings end the stream, and so does a group that cannot be read', () =>
-  ProxiedCluster.run({}, async (cluster, client) => {
+  withProxiedCluster({}, async (cluster, client) => {
     expect(codeOf(await client.call('Telemetry', { settings: {} }))).toBe(
       'UNRECOGNIZED_CLIENT_TYPE',
     );
@@ -68,7 +68,7 @@ test('bad settings end the stream, and so does a group that cannot be read', () 
   }));
 
 test('brokers and every proxy know the members on all proxies', () =>
-  ProxiedCluster.run({}, async (cluster, client) => {
+  withProxiedCluster({}, async (cluster, client) => {
     const members = async (address: string) => {
       const { body } = await cluster.remoting.request(
         address,
@@ -85,7 +85,7 @@ test('brokers and every proxy know the members on all proxies', () =>
     client.open('Telemetry', { settings });
     (await cluster.connect('other', 1)).open('Telemetry', { settings });
     await cluster.sleep(500);
-    for (const address of [BROKER, 'proxy-0:8080', 'proxy-1:8080']) {
+    for (const address of [BROKER, 'proxy0:8080', 'proxy1:8080']) {
       expect(await members(address)).toEqual(['client GO 437', 'other GO 437']);
     }
     client.close();
@@ -94,14 +94,14 @@ test('brokers and every proxy know the members on all proxies', () =>
   }));
 
 test('a silent client is forgotten', () =>
-  ProxiedCluster.run({ proxySettings: ['channelExpiredTimeout=5000'] }, async (cluster, client) => {
+  withProxiedCluster({ proxySettings: ['channelExpiredTimeout=5000'] }, async (cluster, client) => {
     await client.open('Telemetry', { settings }).ended;
     expect(cluster.simulation.nowMs).toBeLessThan(10_000);
     expect(codeOf(await client.call('Heartbeat', {}))).toBe('UNRECOGNIZED_CLIENT_TYPE');
   }));
 
 test('tools reach a consumer through its broker', () =>
-  ProxiedCluster.run({}, async (cluster, client) => {
+  withProxiedCluster({}, async (cluster, client) => {
     const { remoting } = cluster;
     const stream = client.open('Telemetry', { settings });
     const sent = await cluster.producer().send({
@@ -136,7 +136,7 @@ test('tools reach a consumer through its broker', () =>
   }));
 
 test('a group stays ordered if the only broker that says so dies, and a topic may be missing', () =>
-  ProxiedCluster.run({ brokers: 2 }, async (cluster, client) => {
+  withProxiedCluster({ brokers: 2 }, async (cluster, client) => {
     const isFifo = async (topic: { name: string }) => {
       const subscription = { group: GROUP, subscriptions: [{ topic }] };
       const { responses } = client.open('Telemetry', { settings: { subscription } });
@@ -154,7 +154,7 @@ test.each([
   ['1.0.8', { initial: 1_000_000, max: 7_200_000_000, multiplier: 2 }],
   ['1.0.10', undefined],
 ])('the Node client %s gets the backoff %j', (version, exponentialBackoff) =>
-  ProxiedCluster.run({}, async (cluster, client) => {
+  withProxiedCluster({}, async (cluster, client) => {
     const { responses } = client.open('Telemetry', {
       settings: { ...settings, userAgent: { language: 8, version } },
     });
@@ -167,7 +167,7 @@ test.each([
 );
 
 test('tools see the properties of a consumer, and those beyond the limits are refused', () =>
-  ProxiedCluster.run({}, async (cluster, client) => {
+  withProxiedCluster({}, async (cluster, client) => {
     const report = async (clientProperties: { key: string; value: string }[]) => {
       const { responses } = client.open('Telemetry', {
         settings: { ...settings, clientProperties },

@@ -1,5 +1,10 @@
 import { expect, test } from 'vitest';
-import { codeOf, GROUP, ProxiedCluster, TOPIC } from '../../simulation/clusters/proxied-cluster.ts';
+import {
+  codeOf,
+  GROUP,
+  TOPIC,
+  withProxiedCluster,
+} from '../../simulation/clusters/proxied-cluster.ts';
 import { MESSAGE_TYPE, QUEUE_PERMISSION } from '../api/messages.ts';
 import { routeHandlers } from './route-handlers.ts';
 
@@ -9,7 +14,7 @@ test.each([
   [true, 443],
   [false, 8081],
 ])('with useEndpointPortFromRequest=%s a route names port %d', (isUsed, port) =>
-  ProxiedCluster.run(
+  withProxiedCluster(
     { proxySettings: [`useEndpointPortFromRequest=${isUsed}`] },
     async (cluster, client) => {
       await cluster.admin.putTopic({
@@ -40,7 +45,7 @@ test.each([
 );
 
 test('a consumer is assigned each broker, and a FIFO consumer each queue', () =>
-  ProxiedCluster.run({ brokers: 2 }, async (cluster, client) => {
+  withProxiedCluster({ brokers: 2 }, async (cluster, client) => {
     const ids = async (name: string) => {
       const { assignments } = await client.call('QueryAssignment', {
         topic: TOPIC,

@@ -1,34 +1,34 @@
 import { expect, test } from 'vitest';
+import type { ProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
 import {
   ack,
   deliveries,
   GROUP,
   message,
-  ProxiedCluster,
   receive,
   send,
   TOPIC,
+  withProxiedCluster,
 } from '../../simulation/clusters/proxied-cluster.ts';
-import { brokerProgram, SMALL_FILES } from '../../simulation/clusters/servers.ts';
+import { singleBroker } from '../../simulation/clusters/specs.ts';
 import type { Host } from '../../simulation/mod.ts';
 
 /** Resolves with the master when a new slave has its log. */
 async function addSlave(cluster: ProxiedCluster): Promise<Host> {
-  const host = cluster.simulation.host('slave');
   const role = ['brokerName=broker-0', 'brokerRole=SLAVE', 'brokerId=1', 'slaveReadEnable=true'];
-  host.start(brokerProgram(host, ['namesrvAddr=names:9876', ...SMALL_FILES, ...role]));
+  cluster.startBrokers(singleBroker('slave', role));
   await cluster.sleep(2000);
   return cluster.brokers[0] as Host;
 }
 
 test('a remoting consumer behind a proxy reads from the slave while there is no master', () =>
-  ProxiedCluster.run({}, async (cluster, client) => {
+  withProxiedCluster({}, async (cluster, client) => {
     await send(client, message('a'), message('b'));
     (await addSlave(cluster)).kill();
     const bodies: string[] = [];
     await cluster.sleep(11_000);
     await cluster.consumer({
-      nameServers: 'proxy-0:8080',
+      nameServers: 'proxy0:8080',
       group: GROUP.name,
       subscriptions: { [TOPIC.name]: '*' },
       startFrom: 'first',
@@ -39,7 +39,7 @@ test('a remoting consumer behind a proxy reads from the slave while there is no 
   }));
 
 test('a gRPC consumer goes on at the slave, and the master then repeats only what is unacknowledged', () =>
-  ProxiedCluster.run({}, async (cluster, client) => {
+  withProxiedCluster({}, async (cluster, client) => {
     const receiveOne = () => receive(client, { batchSize: 1 });
     await send(client, message('before'));
     await ack(client, await receiveOne());

@@ -1,12 +1,13 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { ApiClient, ApiRequest } from '../../simulation/clients/api-client.ts';
+import type { ProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
 import {
   message,
-  ProxiedCluster,
   type ProxiedOptions,
   receive as receiveByGrpc,
   send,
+  withProxiedCluster,
 } from '../../simulation/clusters/proxied-cluster.ts';
 import { receive as receiveRow } from './receives.ts';
 
@@ -20,7 +21,7 @@ const IN_HEADERS = Object.fromEntries(
 const STRUCTURED = { 'content-type': 'application/cloudevents+json; charset=utf-8' };
 
 function run(options: ProxiedOptions, body: (it: ProxiedCluster, api: ApiClient) => Promise<void>) {
-  return ProxiedCluster.run({ proxySettings: ['httpEnabled=true'], ...options }, async (cluster) =>
+  return withProxiedCluster({ proxySettings: ['httpEnabled=true'], ...options }, async (cluster) =>
     body(cluster, await cluster.connectHttp()),
   );
 }
@@ -252,7 +253,7 @@ test('a stopping proxy ends long polls without messages, and finishes sends', ()
     const poll = receive(api, { tags: 'none', waitMs: 20_000 });
     await cluster.sleep(100);
     const startMs = cluster.simulation.nowMs;
-    const closing = cluster.proxies[0]?.close();
+    const closing = cluster.proxy.close();
     expect([(await sender.call('send', { body: 'b' })).outcome, await poll]).toEqual(['200', []]);
     await closing;
     expect(cluster.simulation.nowMs - startMs).toBeLessThan(2000);

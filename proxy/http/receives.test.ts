@@ -1,7 +1,7 @@
 /** Many consumers behind one address, and broker groups that fail while they wait. */
 import { expect, test } from 'vitest';
 import type { ApiClient } from '../../simulation/clients/api-client.ts';
-import { GROUP, ProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
+import { GROUP, withProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
 
 const ON = { proxySettings: ['httpEnabled=true'] };
 
@@ -14,7 +14,7 @@ async function receive(api: ApiClient, query: object = {}): Promise<string[]> {
 }
 
 test('consumers that hang up before the end of their wait do not use up the places at a broker', () =>
-  ProxiedCluster.run({ ...ON, brokerSettings: ['popPollingSize=24'] }, async (cluster) => {
+  withProxiedCluster({ ...ON, brokerSettings: ['popPollingSize=24'] }, async (cluster) => {
     const seen: string[] = [];
     let isRunning = true;
     const consume = async (startMs: number): Promise<void> => {
@@ -39,7 +39,7 @@ test('consumers that hang up before the end of their wait do not use up the plac
   }));
 
 test('the names of consumers take no memory that other clients need', () =>
-  ProxiedCluster.run({ ...ON, proxyMemoryBytes: 4 * 1024 * 1024 }, async (cluster) => {
+  withProxiedCluster({ ...ON, proxyMemoryBytes: 4 * 1024 * 1024 }, async (cluster) => {
     const api = await cluster.connectHttp();
     // The proxy has room for 63 clients.
     for (let count = 0; count < 80; count++) {
@@ -48,7 +48,7 @@ test('the names of consumers take no memory that other clients need', () =>
   }));
 
 test('a waiting receive asks a broker group again after it has failed', () =>
-  ProxiedCluster.run({ ...ON, brokers: 2 }, async (cluster) => {
+  withProxiedCluster({ ...ON, brokers: 2 }, async (cluster) => {
     const [first, second] = cluster.brokers;
     const api = await cluster.connectHttp();
     await receive(api, { waitMs: 0 });
@@ -64,7 +64,7 @@ test('a waiting receive asks a broker group again after it has failed', () =>
   }));
 
 test('a frozen broker group holds up one receive, and is asked again later', () =>
-  ProxiedCluster.run({ ...ON, brokers: 2 }, async (cluster) => {
+  withProxiedCluster({ ...ON, brokers: 2 }, async (cluster) => {
     const api = await cluster.connectHttp();
     await receive(api, { waitMs: 0 });
     const messages = Array.from({ length: 64 }, () => ({ body: 'a' }));
@@ -83,19 +83,19 @@ test('a frozen broker group holds up one receive, and is asked again later', () 
   }));
 
 test.each([1, 2])('a stopping proxy gives an empty list to all that wait at %i groups', (brokers) =>
-  ProxiedCluster.run({ ...ON, brokers }, async (cluster) => {
+  withProxiedCluster({ ...ON, brokers }, async (cluster) => {
     const waiting: Promise<string[]>[] = [];
     while (waiting.length < 120) {
       waiting.push(receive(await cluster.connectHttp()));
       await cluster.sleep(7);
     }
-    await cluster.proxies[0]?.close();
+    await cluster.proxy.close();
     expect((await Promise.all(waiting)).flat()).toEqual([]);
   }),
 );
 
 test('the name of each receive decides whether it belongs to a canary', () =>
-  ProxiedCluster.run({ ...ON, brokers: 2 }, async (cluster) => {
+  withProxiedCluster({ ...ON, brokers: 2 }, async (cluster) => {
     const attributes = { 'canary.messages': "version = 'v2'", 'canary.consumers': 'canary' };
     await cluster.admin.putGroup({ group: GROUP.name, attributes });
     const connect = () => cluster.connectHttp();

@@ -1,7 +1,8 @@
 /** What holds for every row of the table of operations. */
 import { describe, expect, test } from 'vitest';
 import { type ApiRequest, encodeRequest } from '../../simulation/clients/api-client.ts';
-import { ProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
+import type { ProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
+import { withProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
 import { describeApi } from './openapi.ts';
 import { type OperationName, operations } from './operations.ts';
 
@@ -26,14 +27,14 @@ const sendingWith =
     encodeRequest(name, { headers, body: 'a' });
 
 test('without httpEnabled, no operation is served', () =>
-  ProxiedCluster.run({}, async (cluster) => {
+  withProxiedCluster({}, async (cluster) => {
     expect(await outcomesOf(cluster, sendingWith())).toEqual(['403 FORBIDDEN']);
     const response = await (await cluster.connectHttp()).call('send');
     expect(response.json().message).toContain('httpEnabled=true');
   }));
 
 test('an open proxy serves no web page: not of another site, not under a rebound name, not by GET', () =>
-  ProxiedCluster.run(ON, async (cluster) => {
+  withProxiedCluster(ON, async (cluster) => {
     for (const headers of [
       { origin: 'https://other.example' },
       { origin: 'null' },
@@ -52,7 +53,7 @@ test('an open proxy serves no web page: not of another site, not under a rebound
   }));
 
 test('both ports serve the description, and metrics count requests and connections', () =>
-  ProxiedCluster.run(ON, async (cluster) => {
+  withProxiedCluster(ON, async (cluster) => {
     for (const port of [8080, 8081]) {
       const api = await cluster.connectHttp(0, port);
       const ask = (path: string) => api.exchange(`GET ${path} HTTP/1.1\r\nHost: a\r\n\r\n`);
@@ -72,13 +73,13 @@ test('both ports serve the description, and metrics count requests and connectio
 
 describe('under overload', () => {
   test('each operation refuses a huge body before it is sent', () =>
-    ProxiedCluster.run(ON, async (cluster) => {
+    withProxiedCluster(ON, async (cluster) => {
       const huge = sendingWith({ 'content-length': String(30 * MIB) });
       expect(await outcomesOf(cluster, huge)).toEqual(['413 PAYLOAD_TOO_LARGE']);
     }));
 
   test('unfinished requests of all operations share one budget, and a modest client is served', () =>
-    ProxiedCluster.run({ ...ON, proxyMemoryBytes: 256 * MIB }, async (cluster) => {
+    withProxiedCluster({ ...ON, proxyMemoryBytes: 256 * MIB }, async (cluster) => {
       const refusals: string[] = [];
       const body = Buffer.alloc(MIB);
       // The budget has 64 MiB.
@@ -95,7 +96,7 @@ describe('under overload', () => {
     }));
 
   test('sends share the limit of gRPC for messages that wait for brokers', () =>
-    ProxiedCluster.run(
+    withProxiedCluster(
       { proxySettings: ['httpEnabled=true', 'grpcProducerThreadQueueCapacity=8'] },
       async (cluster) => {
         const messages = Array.from({ length: 9 }, () => ({ body: 'a' }));

@@ -2,18 +2,17 @@
 import { expect, test } from 'vitest';
 import { brokerRequests } from '../../protocol/mod.ts';
 import { GrpcClient, type RequestOf } from '../../simulation/clients/grpc-client.ts';
+import type { ProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
 import {
   codeOf,
   GROUP,
   message,
-  ProxiedCluster,
   pull,
   receive,
   send,
   TOPIC,
+  withProxiedCluster,
 } from '../../simulation/clusters/proxied-cluster.ts';
-import { proxyProgram } from '../../simulation/clusters/servers.ts';
-import { Simulation } from '../../simulation/mod.ts';
 import { StaticTopic } from '../../test/fakes/static-topic.ts';
 import { CLIENT_TYPE, FILTER_TYPE, OFFSET_POLICY } from '../api/messages.ts';
 
@@ -44,7 +43,7 @@ async function sendLetters(cluster: ProxiedCluster, letters: string): Promise<vo
 }
 
 test('a pull reads from its offset, says where to go on, and commits nothing', () =>
-  ProxiedCluster.run({}, async (cluster, client) => {
+  withProxiedCluster({}, async (cluster, client) => {
     expect(await pulled(client)).toBe('MESSAGE_NOT_FOUND 0');
     await sendLetters(cluster, 'abc');
     expect(await pulled(client, { batchSize: 2 })).toBe('OK a@0 b@1 2');
@@ -60,7 +59,7 @@ test.each([
 ])(
   'a pull waits for a message that matches $expression, and passes the others',
   (filterExpression) =>
-    ProxiedCluster.run(
+    withProxiedCluster(
       { brokerSettings: ['enablePropertyFilter=true'] },
       async (cluster, client) => {
         const waiting = { filterExpression, longPollingTimeout: 8000 };
@@ -79,13 +78,13 @@ test.each([
 );
 
 test('a long poll ends before the deadline of its call', () =>
-  ProxiedCluster.run({}, async (_, client) => {
+  withProxiedCluster({}, async (_, client) => {
     const request = { ...own, batchSize: 1, longPollingTimeout: 20_000 };
     expect(codeOf(await client.call('PullMessage', request))).toBe('MESSAGE_NOT_FOUND');
   }));
 
 test('a batch that is stored as one record is read message by message', () =>
-  ProxiedCluster.run({}, async (cluster, client) => {
+  withProxiedCluster({}, async (cluster, client) => {
     const topic = { name: 'batches' };
     await cluster.admin.putTopic({ topic: topic.name, attributes: { 'queue.type': 'BatchCQ' } });
     await cluster.sleep(500);
@@ -109,7 +108,7 @@ test('a batch that is stored as one record is read message by message', () =>
   }));
 
 test('an answer ends early when its bodies are large', () =>
-  ProxiedCluster.run({}, async (cluster, client) => {
+  withProxiedCluster({}, async (cluster, client) => {
     const producer = cluster.producer();
     for (const letter of 'abc') {
       await producer.send({ topic: TOPIC.name, body: letter.repeat(600_000) }, { queue });
@@ -118,7 +117,7 @@ test('an answer ends early when its bodies are large', () =>
   }));
 
 test('a committed offset is that of the group on the broker, until an operator resets it', () =>
-  ProxiedCluster.run({}, async (cluster, client) => {
+  withProxiedCluster({}, async (cluster, client) => {
     await sendLetters(cluster, 'abc');
     expect(codeOf(await client.call('UpdateOffset', { ...own, offset: 2 }))).toBe('OK');
     expect(await (await cluster.connect('other', 1)).call('GetOffset', own)).toMatchObject({
@@ -141,7 +140,7 @@ test('a committed offset is that of the group on the broker, until an operator r
   }));
 
 test('the beginning, the end and a time are found', () =>
-  ProxiedCluster.run({}, async (cluster, client) => {
+  withProxiedCluster({}, async (cluster, client) => {
     const find = async (queryOffsetPolicy: number, timestamp?: number) =>
       (await client.call('QueryOffset', { messageQueue, queryOffsetPolicy, timestamp })).offset;
     await sendLetters(cluster, 'ab');
@@ -173,28 +172,19 @@ test.each([
   ['QueryOffset', { queryOffsetPolicy: OFFSET_POLICY.TIMESTAMP }, 'BAD_REQUEST'],
   ['QueryOffset', { queryOffsetPolicy: 3 }, 'BAD_REQUEST'],
 ] as const)('%s with %j is refused with %s', (name, fields, code) =>
-  ProxiedCluster.run({}, async (_, client) => {
+  withProxiedCluster({}, async (_, client) => {
     expect(codeOf(await client.call(name, { ...own, batchSize: 1, ...fields }))).toBe(code);
   }),
 );
 
 test('the queue of a static topic keeps its name, its messages and its offsets when it moves', async () => {
-  const simulation = new Simulation(1);
-  const topic = new StaticTopic(simulation, ['a', 'b']);
-  await topic.start('a', 'b');
+  const settings = { proxy: ['enableTopicMessageTypeCheck=false'] };
+  const topic = await StaticTopic.start(['a', 'b'], { proxies: 1, settings });
+  const { runtime, simulation } = topic.cluster;
   await topic.create('b', 'a');
-  const proxy = simulation.host('proxy');
-  proxy.start(
-    proxyProgram(
-      proxy,
-      ['namesrvAddr=names:9876', 'enableTopicMessageTypeCheck=false'],
-      () => undefined,
-    ),
-  );
   await simulation.run(2000);
-  const runtime = simulation.host('consumer').boot();
   const client = await simulation.settle(
-    GrpcClient.connect(runtime, { host: 'proxy', port: 8081 }, 'c'),
+    GrpcClient.connect(runtime, { host: 'proxy0', port: 8081 }, 'c'),
   );
   const sendToBoth = async (id: string) => {
     for (const _ of [0, 1]) {
@@ -250,7 +240,7 @@ test('the queue of a static topic keeps its name, its messages and its offsets w
 });
 
 test('a pull consumer may report its settings', () =>
-  ProxiedCluster.run({}, async (cluster, client) => {
+  withProxiedCluster({}, async (cluster, client) => {
     const settings = { clientType: CLIENT_TYPE.PULL_CONSUMER, subscription: { group: GROUP } };
     const { responses } = client.open('Telemetry', { settings });
     await cluster.sleep(500);

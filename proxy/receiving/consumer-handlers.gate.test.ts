@@ -7,12 +7,12 @@ import {
   deliveries,
   GROUP,
   message,
-  ProxiedCluster,
   RECEIVE,
   type ReceivedMessage,
   receive,
   send,
   TOPIC,
+  withProxiedCluster,
 } from '../../simulation/clusters/proxied-cluster.ts';
 import { COMPACTING } from '../../test/stores/compacted-world.ts';
 import { CLIENT_TYPE, ENCODING, FILTER_TYPE, MESSAGE_TYPE } from '../api/messages.ts';
@@ -26,7 +26,7 @@ const DEAD_LETTERS = {
 const settings = { clientType: CLIENT_TYPE.PUSH_CONSUMER, subscription: { group: GROUP } };
 
 test('a message arrives with everything that it was sent with', () =>
-  ProxiedCluster.run({}, async (_, client) => {
+  withProxiedCluster({}, async (_, client) => {
     const system = {
       tag: '订单',
       keys: ['k1', 'k2'],
@@ -51,7 +51,7 @@ test('a message arrives with everything that it was sent with', () =>
   }));
 
 test('gzip stays as it is, and the zlib of remoting producers is inflated', () =>
-  ProxiedCluster.run({}, async (cluster, client) => {
+  withProxiedCluster({}, async (cluster, client) => {
     const body = Buffer.alloc(10_000, 'x');
     await cluster.producer().send({
       topic: TOPIC.name,
@@ -68,7 +68,7 @@ test('gzip stays as it is, and the zlib of remoting producers is inflated', () =
 test.each([true, false])(
   'only unacknowledged messages come again (enableBatchAck=%s)',
   (isMerged) =>
-    ProxiedCluster.run(
+    withProxiedCluster(
       { proxySettings: [`enableBatchAck=${isMerged}`] },
       async (cluster, client) => {
         await send(client, ...Array.from({ length: 20 }, (_, id) => message(`m${id}`)));
@@ -90,7 +90,7 @@ test.each([true, false])(
 );
 
 test('a changed invisible time applies, and a refused change keeps the handle', () =>
-  ProxiedCluster.run({}, async (_, client) => {
+  withProxiedCluster({}, async (_, client) => {
     await send(client, message('a'));
     const { receiptHandle } = (await receive(client))[0]?.systemProperties ?? {};
     const change = (invisibleDuration: number) =>
@@ -113,7 +113,7 @@ test('a changed invisible time applies, and a refused change keeps the handle', 
 test.each([false, true])(
   'after its last attempt a message is a dead letter (FIFO: %s)',
   (consumeMessageOrderly) =>
-    ProxiedCluster.run({}, async (cluster, client) => {
+    withProxiedCluster({}, async (cluster, client) => {
       await cluster.putGroup({ retryMaxTimes: 1, consumeMessageOrderly });
       await cluster.putGroup({ groupName: 'audit', retryMaxTimes: 0 });
       await send(client, message('a'));
@@ -127,7 +127,7 @@ test.each([false, true])(
 );
 
 test('a FIFO message blocks the next one until it is forwarded to the dead letters', () =>
-  ProxiedCluster.run({}, async (cluster, client) => {
+  withProxiedCluster({}, async (cluster, client) => {
     await cluster.putGroup({ consumeMessageOrderly: true });
     await send(client, message('a', { messageGroup: 'g' }), message('b', { messageGroup: 'g' }));
     const [first] = await receive(client, { batchSize: 1 });
@@ -141,7 +141,7 @@ test('a FIFO message blocks the next one until it is forwarded to the dead lette
   }));
 
 test('a compacted message that has left the log becomes a dead letter too', () =>
-  ProxiedCluster.run({ brokerSettings: COMPACTING }, async (cluster, client) => {
+  withProxiedCluster({ brokerSettings: COMPACTING }, async (cluster, client) => {
     const topic = { name: 'prices' };
     const attributes = { 'cleanup.policy': 'COMPACTION', 'message.type': 'FIFO' };
     await cluster.admin.putTopic({ topic: topic.name, attributes });
@@ -166,7 +166,7 @@ test('a compacted message that has left the log becomes a dead letter too', () =
   }));
 
 test('tags with the same hash are told apart', () =>
-  ProxiedCluster.run({}, async (_, client) => {
+  withProxiedCluster({}, async (_, client) => {
     await send(client, ...['Aa', 'BB', 'C'].map((tag) => message(tag, { tag })));
     expect(
       deliveries(await receive(client, { filterExpression: { expression: 'Aa || C' } })),
@@ -174,7 +174,7 @@ test('tags with the same hash are told apart', () =>
   }));
 
 test('a retry is delivered after its tag has left the filter', () =>
-  ProxiedCluster.run({}, async (cluster, client) => {
+  withProxiedCluster({}, async (cluster, client) => {
     const withTag = (expression: string) => receive(client, { filterExpression: { expression } });
     await send(client, message('a', { tag: 'old' }));
     expect(deliveries(await withTag('old'))).toEqual(['a#1']);
@@ -186,7 +186,7 @@ test('a retry is delivered after its tag has left the filter', () =>
 test.each([false, true])(
   'a push consumer keeps a message for minutes, and its first handle still works (FIFO: %s)',
   (consumeMessageOrderly) =>
-    ProxiedCluster.run({}, async (cluster, client) => {
+    withProxiedCluster({}, async (cluster, client) => {
       await cluster.putGroup({ consumeMessageOrderly });
       client.open('Telemetry', { settings });
       await send(client, message('a'));
@@ -205,7 +205,7 @@ test.each([
   ['shuts down', 0, 3000],
   ['dies', 59_000, 63_000],
 ])('others get the messages of a push consumer that %s', (how, fromMs, toMs) =>
-  ProxiedCluster.run({}, async (cluster, client) => {
+  withProxiedCluster({}, async (cluster, client) => {
     client.open('Telemetry', { settings });
     await send(client, message('a'));
     await receive(client, PUSH);
@@ -219,7 +219,7 @@ test.each([
 );
 
 test('a cancelled receive takes no message', () =>
-  ProxiedCluster.run({}, async (cluster, client) => {
+  withProxiedCluster({}, async (cluster, client) => {
     const call = client.open('ReceiveMessage', RECEIVE);
     await cluster.sleep(1000);
     call.cancel();
@@ -237,7 +237,7 @@ test.each([
 ])(
   'asked to wait %s ms with a deadline of %s ms, a receive waits %d s',
   (longPollingTimeout, timeoutMs, seconds) =>
-    ProxiedCluster.run({}, async ({ simulation }, client) => {
+    withProxiedCluster({}, async ({ simulation }, client) => {
       const startMs = simulation.nowMs;
       const responses = await client.open(
         'ReceiveMessage',
@@ -264,7 +264,7 @@ const refused: readonly (readonly [string, RequestOf<'ReceiveMessage'>])[] = [
 ];
 
 test('a bad receive gets its code', () =>
-  ProxiedCluster.run(
+  withProxiedCluster(
     { brokerSettings: ['autoCreateSubscriptionGroup=false', 'enablePropertyFilter=true'] },
     async (cluster, client) => {
       await cluster.putGroup({});
@@ -277,7 +277,7 @@ test('a bad receive gets its code', () =>
   ));
 
 test('a message that may have been lost with a connection is not renewed', () =>
-  ProxiedCluster.run({}, async (cluster, client) => {
+  withProxiedCluster({}, async (cluster, client) => {
     client.open('Telemetry', { settings });
     await send(client, message('a'));
     await receive(client, PUSH);
@@ -289,7 +289,7 @@ test('a message that may have been lost with a connection is not renewed', () =>
   }));
 
 test('FIFO messages behind a failing one do not become dead letters with it', () =>
-  ProxiedCluster.run({}, async (cluster, client) => {
+  withProxiedCluster({}, async (cluster, client) => {
     await cluster.putGroup({ consumeMessageOrderly: true, retryMaxTimes: 0 });
     await send(client, ...['a', 'b', 'c'].map((id) => message(id, { messageGroup: 'g' })));
     await receive(client);
@@ -297,7 +297,7 @@ test('FIFO messages behind a failing one do not become dead letters with it', ()
   }));
 
 test('the first receive after a long pause knows that the group has become ordered', () =>
-  ProxiedCluster.run({}, async (cluster, client) => {
+  withProxiedCluster({}, async (cluster, client) => {
     await receive(client);
     await cluster.putGroup({ consumeMessageOrderly: true });
     await cluster.sleep(60_000);
@@ -307,7 +307,7 @@ test('the first receive after a long pause knows that the group has become order
   }));
 
 test('retries from before a group became ordered are still counted', () =>
-  ProxiedCluster.run({}, async (cluster, client) => {
+  withProxiedCluster({}, async (cluster, client) => {
     await send(client, message('a'));
     await receive(client);
     await cluster.putGroup({ consumeMessageOrderly: true, retryMaxTimes: 2 });
@@ -322,7 +322,7 @@ const SMALL_PROXY = {
 };
 
 test('messages that inflate to more than the memory reach many groups at their first attempt', () =>
-  ProxiedCluster.run(SMALL_PROXY, async (cluster) => {
+  withProxiedCluster(SMALL_PROXY, async (cluster) => {
     const body = Buffer.alloc(2_000_000);
     const producer = cluster.producer();
     const groups = Array.from({ length: 6 }, (_, at) => ({ name: `group${at}` }));
@@ -336,7 +336,7 @@ test('messages that inflate to more than the memory reach many groups at their f
   }));
 
 test('a large message reaches many waiting groups at its first attempt', () =>
-  ProxiedCluster.run(SMALL_PROXY, async (cluster, producer) => {
+  withProxiedCluster(SMALL_PROXY, async (cluster, producer) => {
     const receives: Promise<ReceivedMessage[]>[] = [];
     for (let count = 0; count < 24; count++) {
       const name = `group${count}`;
@@ -353,7 +353,7 @@ test('a large message reaches many waiting groups at its first attempt', () =>
   }));
 
 test('a client with too many waiting receives is refused until they end, and others are not', () =>
-  ProxiedCluster.run({ proxyMemoryBytes: 400 * 16_384 }, async (cluster, other) => {
+  withProxiedCluster({ proxyMemoryBytes: 400 * 16_384 }, async (cluster, other) => {
     const greedy = await cluster.connect('greedy');
     const waiting = Array.from({ length: 300 + 64 }, () => receive(greedy, LONG));
     await cluster.sleep(500);
@@ -366,7 +366,7 @@ test('a client with too many waiting receives is refused until they end, and oth
   }));
 
 test('others get all messages of push consumers that shut down together', () =>
-  ProxiedCluster.run({}, async (cluster, client) => {
+  withProxiedCluster({}, async (cluster, client) => {
     const leaving = [];
     for (const name of ['a', 'b', 'c']) {
       const one = await cluster.connect(name);
@@ -385,9 +385,9 @@ test('others get all messages of push consumers that shut down together', () =>
   }));
 
 test('higher priorities arrive first, whichever protocol has sent them', () =>
-  ProxiedCluster.run({}, async (cluster, client) => {
+  withProxiedCluster({}, async (cluster, client) => {
     await cluster.putTopic(TOPIC.name, 'PRIORITY');
-    const endpoints = { addresses: [{ host: 'proxy-0' }] };
+    const endpoints = { addresses: [{ host: 'proxy0' }] };
     const route = await client.call('QueryRoute', { topic: TOPIC, endpoints });
     expect(route.messageQueues[0]?.acceptMessageTypes).toEqual([MESSAGE_TYPE.PRIORITY]);
     await send(client, ...[0, 99, 1].map((priority) => message(`m${priority}`, { priority })));
@@ -410,7 +410,7 @@ test('higher priorities arrive first, whichever protocol has sent them', () =>
   }));
 
 test.each([false, true])('a suspended message uses up no attempt (FIFO: %s)', (isOrdered) =>
-  ProxiedCluster.run({}, async (cluster, client) => {
+  withProxiedCluster({}, async (cluster, client) => {
     await cluster.putGroup({ retryMaxTimes: 1, consumeMessageOrderly: isOrdered });
     await send(client, message('m'));
     const seen = [];

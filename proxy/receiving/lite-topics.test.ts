@@ -1,17 +1,18 @@
 import { expect, test } from 'vitest';
 import type { GrpcClient } from '../../simulation/clients/grpc-client.ts';
+import type { ProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
 import {
   ack,
   codeOf,
   deliveries,
   GROUP,
   message,
-  ProxiedCluster,
   type ProxiedOptions,
   receive,
   send,
+  withProxiedCluster,
 } from '../../simulation/clusters/proxied-cluster.ts';
-import { brokerProgram, SMALL_FILES } from '../../simulation/clusters/servers.ts';
+import { singleBroker } from '../../simulation/clusters/specs.ts';
 
 const topic = { name: 'sessions' };
 const [PARTIAL_ADD, LITE_SIMPLE_CONSUMER] = [0, 6];
@@ -23,7 +24,7 @@ function withLite(
   options: ProxiedOptions & { readonly attributes?: Record<string, string> },
   body: (cluster: ProxiedCluster, client: GrpcClient) => Promise<void>,
 ): Promise<void> {
-  return ProxiedCluster.run(options, async (cluster, client) => {
+  return withProxiedCluster(options, async (cluster, client) => {
     await cluster.putTopic(topic.name, 'LITE');
     const attributes = { '+lite.bind.topic': topic.name, ...options.attributes };
     await cluster.putGroup({ attributes: new Map(Object.entries(attributes)) });
@@ -97,9 +98,8 @@ test('a restarted broker gets the subscription from the proxy', () =>
 
 test('a broker group without a master hinders only the subscriptions to its own lite topics', () =>
   withLite({ brokers: 2 }, async (cluster, producer) => {
-    const slave = cluster.simulation.host('slave');
     const role = ['brokerName=broker-1', 'brokerId=1', 'brokerRole=SLAVE'];
-    slave.start(brokerProgram(slave, ['namesrvAddr=names:9876', ...SMALL_FILES, ...role]));
+    cluster.startBrokers(singleBroker('slave', role));
     await cluster.sleep(15_000);
     const consumer = await startConsumer(cluster, 'consumer');
     cluster.brokers[1]?.kill();

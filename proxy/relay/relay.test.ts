@@ -6,9 +6,9 @@ import {
   nameServerRequests,
   responseCodes,
 } from '../../protocol/mod.ts';
-import { GROUP, ProxiedCluster, TOPIC } from '../../simulation/clusters/proxied-cluster.ts';
+import { GROUP, TOPIC, withProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
 
-const PROXY = 'proxy-0:8080';
+const PROXY = 'proxy0:8080';
 const { SEND_MESSAGE_V2, HEART_BEAT, GET_CONSUMER_LIST_BY_GROUP } = brokerRequests;
 
 function sendRequest(more: Record<string, string> = {}) {
@@ -27,7 +27,7 @@ function sendRequest(more: Record<string, string> = {}) {
 }
 
 test('a group on two proxies gets every message once', () =>
-  ProxiedCluster.run({ brokers: 2 }, async (cluster) => {
+  withProxiedCluster({ brokers: 2 }, async (cluster) => {
     const bodies: string[][] = [[], []];
     for (const [index, own] of bodies.entries()) {
       await cluster.consumer({
@@ -47,7 +47,7 @@ test('a group on two proxies gets every message once', () =>
   }));
 
 test('a route names the advertised address for every broker', () =>
-  ProxiedCluster.run(
+  withProxiedCluster(
     {
       brokers: 2,
       proxySettings: ['remotingAccessAddr=mq.example.com', 'remotingAccessPort=30080'],
@@ -67,13 +67,13 @@ test.each([
   [1, responseCodes.SUCCESS],
   [2, responseCodes.VERSION_NOT_SUPPORTED],
 ])('with %d brokers a request that names none gets code %d', (brokers, code) =>
-  ProxiedCluster.run({ brokers }, async ({ remoting }) => {
+  withProxiedCluster({ brokers }, async ({ remoting }) => {
     expect(await remoting.call(PROXY, sendRequest())).toMatchObject({ code });
   }),
 );
 
 test('administration, wrong types, unknown brokers and broken bodies are refused', () =>
-  ProxiedCluster.run({}, async (cluster) => {
+  withProxiedCluster({}, async (cluster) => {
     await cluster.putTopic(TOPIC.name, 'NORMAL');
     const requests = [
       { code: brokerRequests.UPDATE_BROKER_CONFIG.code },
@@ -95,7 +95,7 @@ test('administration, wrong types, unknown brokers and broken bodies are refused
   }));
 
 test('a restarted broker knows a client before its next heartbeat', () =>
-  ProxiedCluster.run({}, async (cluster) => {
+  withProxiedCluster({}, async (cluster) => {
     const consumerDataSet = [{ groupName: GROUP.name, subscriptionDataSet: [], unitMode: false }];
     const heartbeat = heartbeatData.encode({
       ...heartbeatData.fallback(),
@@ -116,7 +116,7 @@ test('a restarted broker knows a client before its next heartbeat', () =>
   }));
 
 test('a header that would grow beyond its format is refused', () =>
-  ProxiedCluster.run({}, async (cluster) => {
+  withProxiedCluster({}, async (cluster) => {
     const { fields, ...request } = sendRequest({ ['x'.repeat(11_000)]: '' });
     const frame = encodeCommand({
       ...request,
@@ -134,12 +134,12 @@ test('a header that would grow beyond its format is refused', () =>
   }));
 
 test('a stopping proxy finishes open requests, and sends new ones away', () =>
-  ProxiedCluster.run({}, async (cluster) => {
+  withProxiedCluster({}, async (cluster) => {
     await cluster.remoting.call(PROXY, sendRequest());
     cluster.brokers[0]?.pause(2500);
     const slow = cluster.remoting.call(PROXY, sendRequest());
     await cluster.sleep(100);
-    void cluster.proxies[0]?.close();
+    void cluster.proxy.close();
     expect((await cluster.remoting.call(PROXY, sendRequest())).code).toBe(responseCodes.GO_AWAY);
     expect((await slow).code).toBe(responseCodes.SUCCESS);
   }));

@@ -4,11 +4,11 @@ import {
   codeOf,
   deliveries,
   message,
-  ProxiedCluster,
   receive,
   type SentMessage,
   send,
   TOPIC,
+  withProxiedCluster,
 } from '../../simulation/clusters/proxied-cluster.ts';
 import {
   CLIENT_TYPE,
@@ -59,7 +59,7 @@ const refused: readonly (readonly [string, ...SentMessage[]])[] = [
 ];
 
 test('a bad message gets its code, and nothing of its request is stored', () =>
-  ProxiedCluster.run({ proxySettings: ['maxMessageSize=20000'] }, async (_, client) => {
+  withProxiedCluster({ proxySettings: ['maxMessageSize=20000'] }, async (_, client) => {
     const codes = [];
     for (const [, ...messages] of refused) codes.push(codeOf(await send(client, ...messages)));
     expect(codes).toEqual(refused.map(([code]) => code));
@@ -68,7 +68,7 @@ test('a bad message gets its code, and nothing of its request is stored', () =>
   }));
 
 test('a topic takes only its type of message, and a changed type applies at once', () =>
-  ProxiedCluster.run({}, async (cluster, client) => {
+  withProxiedCluster({}, async (cluster, client) => {
     const ordered = message('a', { messageGroup: 'g' });
     await cluster.putTopic(TOPIC.name, 'NORMAL');
     expect(codeOf(await send(client, ordered))).toBe('MESSAGE_PROPERTY_CONFLICT_WITH_TYPE');
@@ -77,7 +77,7 @@ test('a topic takes only its type of message, and a changed type applies at once
   }));
 
 test('a batch has one result for each message, and keeps the order of a message group', () =>
-  ProxiedCluster.run({ brokers: 2 }, async (_, client) => {
+  withProxiedCluster({ brokers: 2 }, async (_, client) => {
     const { entries } = await send(
       client,
       ...['a', 'b', 'c'].map((id) => message(id, { messageGroup: 'g' })),
@@ -93,7 +93,7 @@ test.each([
   [RESOLUTION.COMMIT, ['a#1']],
   [RESOLUTION.ROLLBACK, []],
 ])('another proxy can end a transaction with resolution %d', (resolution, expected) =>
-  ProxiedCluster.run({}, async (cluster, client) => {
+  withProxiedCluster({}, async (cluster, client) => {
     const { entries } = await send(client, half('a'));
     expect(await receive(client)).toEqual([]);
     const other = await cluster.connect('client', 1);
@@ -107,7 +107,7 @@ test.each([
 );
 
 test('a producer on another proxy is asked about the transaction of one that died', () =>
-  ProxiedCluster.run({}, async (cluster, client) => {
+  withProxiedCluster({}, async (cluster, client) => {
     const settings = { clientType: CLIENT_TYPE.PRODUCER, publishing: { topics: [TOPIC] } };
     client.open('Telemetry', { settings });
     await send(client, half('a'));
@@ -127,7 +127,7 @@ test('a producer on another proxy is asked about the transaction of one that die
   }));
 
 test('a producer that returns is asked at once, and its late commit delivers or fails', () =>
-  ProxiedCluster.run({ brokerSettings: ['transactionCheckMax=1'] }, async (cluster, client) => {
+  withProxiedCluster({ brokerSettings: ['transactionCheckMax=1'] }, async (cluster, client) => {
     const [slow, undone] = [await send(client, half('slow')), await send(client, half('undone'))];
     client.close();
     await cluster.sleep(600_000);
@@ -154,7 +154,7 @@ test('a producer that returns is asked at once, and its late commit delivers or 
   }));
 
 test('a delayed message arrives at its time, unless it is recalled', () =>
-  ProxiedCluster.run({ brokerSettings: ['recallMessageEnable=true'] }, async (cluster, client) => {
+  withProxiedCluster({ brokerSettings: ['recallMessageEnable=true'] }, async (cluster, client) => {
     const deliveryTimestamp = cluster.runtime.clock.wallMs() + 8000;
     const { entries } = await send(
       client,
@@ -174,7 +174,7 @@ test('a delayed message arrives at its time, unless it is recalled', () =>
   }));
 
 test('sends avoid a dead broker, but its message groups do not move', () =>
-  ProxiedCluster.run({ brokers: 2 }, async (cluster, client) => {
+  withProxiedCluster({ brokers: 2 }, async (cluster, client) => {
     // This group belongs to the second broker.
     const ordered = message('a', { messageGroup: 'order-2' });
     await send(client, ordered);
@@ -191,7 +191,7 @@ test('sends avoid a dead broker, but its message groups do not move', () =>
   }));
 
 test('a frozen broker causes flow control and timeouts, and then sends work again', () =>
-  ProxiedCluster.run(
+  withProxiedCluster(
     { proxySettings: ['grpcProducerThreadQueueCapacity=2'] },
     async (cluster, client) => {
       await send(client, message('first'));
@@ -208,24 +208,24 @@ test('a frozen broker causes flow control and timeouts, and then sends work agai
   ));
 
 test('a send does not create a deleted topic again', () =>
-  ProxiedCluster.run({}, async (cluster, client) => {
+  withProxiedCluster({}, async (cluster, client) => {
     await send(client, message('a'));
     await cluster.admin.deleteTopic(TOPIC.name);
     expect(codeOf(await send(client, message('b')))).toBe('TOPIC_NOT_FOUND');
   }));
 
 test('sends go on while the name server is away, and after it starts empty', () =>
-  ProxiedCluster.run({}, async (cluster, client) => {
+  withProxiedCluster({}, async (cluster, client) => {
     for (let second = 0; second < 90; second++) {
       expect(codeOf(await send(client, message('a')))).toBe('OK');
-      if (second === 0) cluster.nameServer.kill();
-      if (second === 35) cluster.nameServer.restart();
+      if (second === 0) cluster.server('names0').kill();
+      if (second === 35) cluster.server('names0').restart();
       await cluster.sleep(1000);
     }
   }));
 
 test('a check goes to a producer that uses transactions, not to others of a MIXED topic', () =>
-  ProxiedCluster.run({}, async (cluster, client) => {
+  withProxiedCluster({}, async (cluster, client) => {
     const settings = { publishing: { topics: [TOPIC] } };
     for (let count = 0; count < 30; count++) {
       (await cluster.connect(`plain-${count}`)).open('Telemetry', { settings });
@@ -237,7 +237,7 @@ test('a check goes to a producer that uses transactions, not to others of a MIXE
   }));
 
 test('sends avoid a frozen broker after a second', () =>
-  ProxiedCluster.run({ brokers: 2 }, async (cluster, client) => {
+  withProxiedCluster({ brokers: 2 }, async (cluster, client) => {
     const sixteen = Array<SentMessage>(16).fill(message('a'));
     await send(client, ...sixteen);
     cluster.brokers[0]?.pause(60_000);
@@ -249,10 +249,10 @@ test('sends avoid a frozen broker after a second', () =>
   }));
 
 test('large messages arrive whole, on their own connection unless they have a message group', () =>
-  ProxiedCluster.run({ brokerSettings: LARGE_FILES }, async (cluster, client) => {
+  withProxiedCluster({ brokerSettings: LARGE_FILES }, async (cluster, client) => {
     const stored = new Map<string, { body: Buffer; bornHost: string }>();
     await cluster.consumer({
-      nameServers: 'names:9876',
+      nameServers: 'names0:9876',
       group: 'readers',
       subscriptions: { [TOPIC.name]: '*' },
       onMessage: (one) => void stored.set(one.body.toString('latin1', 0, 1), one),
@@ -275,7 +275,7 @@ test('large messages arrive whole, on their own connection unless they have a me
   }));
 
 test('a producer that reads slowly is asked about each transaction', () =>
-  ProxiedCluster.run({ brokerSettings: LARGE_FILES }, async (cluster, client) => {
+  withProxiedCluster({ brokerSettings: LARGE_FILES }, async (cluster, client) => {
     const settings = { clientType: CLIENT_TYPE.PRODUCER, publishing: { topics: [TOPIC] } };
     const { responses } = client.open('Telemetry', { settings });
     const ids = Array.from({ length: 40 }, (_, at) => `m${at}`);
@@ -290,7 +290,7 @@ test('a producer that reads slowly is asked about each transaction', () =>
   }));
 
 test('checks and receives inflate each body that is compressed with zlib', () =>
-  ProxiedCluster.run({}, async (cluster, client) => {
+  withProxiedCluster({}, async (cluster, client) => {
     const settings = { clientType: CLIENT_TYPE.PRODUCER, publishing: { topics: [TOPIC] } };
     const { responses } = client.open('Telemetry', { settings });
     const sizes = [600_000, 600_000, 600_000];
@@ -306,7 +306,7 @@ test('checks and receives inflate each body that is compressed with zlib', () =>
   }));
 
 test('a body that would not fit into the memory of the proxy is delivered as it is stored', () =>
-  ProxiedCluster.run({ proxyMemoryBytes: 256 * 2 ** 20 }, async (_, client) => {
+  withProxiedCluster({ proxyMemoryBytes: 256 * 2 ** 20 }, async (_, client) => {
     const bodies = [4 * 2 ** 20 + 1, 1000].map((bytes) => deflateSync(Buffer.alloc(bytes)));
     for (const [index, body] of bodies.entries()) {
       const one = message(`id-${index}`, { bodyEncoding: ENCODING.GZIP });

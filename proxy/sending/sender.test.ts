@@ -1,12 +1,13 @@
 /** What the proxy does and says when the fate of a send is unknown. */
 import { expect, test } from 'vitest';
 import type { GrpcClient } from '../../simulation/clients/grpc-client.ts';
+import type { ProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
 import {
   codeOf,
   message,
-  ProxiedCluster,
   send,
   TOPIC,
+  withProxiedCluster,
 } from '../../simulation/clusters/proxied-cluster.ts';
 import type { Host } from '../../simulation/host.ts';
 
@@ -36,7 +37,7 @@ async function makeIdempotent(cluster: ProxiedCluster): Promise<void> {
 test.each(['topic', 'message'])(
   'with an idempotent %s, no repeat goes to another group after a broker died with the message',
   (who) =>
-    ProxiedCluster.run(
+    withProxiedCluster(
       { brokers: 2, brokerSettings: ['flushDiskType=SYNC_FLUSH'] },
       async (cluster, client) => {
         const dying = cluster.brokers[1] as Host;
@@ -59,12 +60,12 @@ test.each(['topic', 'message'])(
 );
 
 test.each([
-  ['brokers', 'names:9876'],
-  ['a proxy', 'proxy-0:8080'],
+  ['brokers', 'names0:9876'],
+  ['a proxy', 'proxy0:8080'],
 ])(
   'an idempotent topic also keeps the repeats of our ordinary producer in one group, with %s',
   (_, at) =>
-    ProxiedCluster.run(
+    withProxiedCluster(
       { brokers: 2, brokerSettings: ['flushDiskType=SYNC_FLUSH'] },
       async (cluster) => {
         const dying = cluster.brokers[1] as Host;
@@ -87,7 +88,7 @@ test.each([
 );
 
 test('a repeat of an idempotent message reaches the same group through another proxy', () =>
-  ProxiedCluster.run({ brokers: 2 }, async (cluster, client) => {
+  withProxiedCluster({ brokers: 2 }, async (cluster, client) => {
     await makeIdempotent(cluster);
     await sendAll(client);
     const other = await cluster.connect('other', 1);
@@ -96,7 +97,7 @@ test('a repeat of an idempotent message reaches the same group through another p
   }));
 
 test('gRPC, HTTP and remoting clients learn whether a failed send may be stored', () =>
-  ProxiedCluster.run(
+  withProxiedCluster(
     {
       brokerSettings: ['flushDiskType=SYNC_FLUSH', 'syncFlushTimeout=100'],
       proxySettings: ['httpEnabled=true'],
@@ -104,7 +105,7 @@ test('gRPC, HTTP and remoting clients learn whether a failed send may be stored'
     async (cluster, client) => {
       const broker = cluster.brokers[0] as Host;
       const api = await cluster.connectHttp();
-      await using producer = cluster.producer('proxy-0:8080');
+      await using producer = cluster.producer('proxy0:8080');
       const sendInAllWays = async () => [
         (await send(client, message('a'))).status.message.split('; ').at(-1),
         (await api.call('send', { body: 'b' })).json<{ fate?: string }>().fate,

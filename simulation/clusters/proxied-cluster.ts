@@ -1,4 +1,6 @@
-/** A simulated name server, brokers and two proxies, with shortcuts for the calls of clients. */
+/** Single brokers behind two proxies, with shortcuts for the calls of clients. */
+
+import assert from 'node:assert/strict';
 import { Admin, Consumer, type ConsumerOptions, Producer } from '../../client/mod.ts';
 import {
   type SubscriptionGroupConfig,
@@ -7,12 +9,13 @@ import {
 import { brokerRequests } from '../../protocol/mod.ts';
 import { codeName, type RunningProxy } from '../../proxy/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
-import { type Runtime, sleep } from '../../runtime/mod.ts';
+import { serversOf } from '../../test/cluster/running-cluster.ts';
 import { ApiClient } from '../clients/api-client.ts';
 import { GrpcClient, type RequestOf, type ResponseOf } from '../clients/grpc-client.ts';
 import type { Host } from '../host.ts';
-import { Simulation } from '../simulation.ts';
-import { brokerProgram, nameServerProgram, proxyProgram, SMALL_FILES } from './servers.ts';
+import { SMALL_FILES } from './servers.ts';
+import { SimulatedCluster } from './simulated-cluster.ts';
+import { NAME_SERVER, singleBroker } from './specs.ts';
 
 export interface ProxiedOptions {
   readonly seed?: number;
@@ -24,55 +27,50 @@ export interface ProxiedOptions {
 
 export const TOPIC = { name: 'orders' };
 export const GROUP = { name: 'billing' };
-const NAME_SERVER = 'names:9876';
 
 export type SentMessage = NonNullable<RequestOf<'SendMessage'>['messages']>[number];
 export type ReceivedMessage = NonNullable<ResponseOf<'ReceiveMessage'>['message']>;
 
-export class ProxiedCluster {
-  readonly simulation: Simulation;
-  /** Of the host on which clients run. */
-  readonly runtime: Runtime;
-  readonly remoting: RemotingClient;
-  readonly admin: Admin;
-  readonly nameServer: Host;
-  readonly brokers: readonly Host[];
-  readonly proxyHosts: readonly Host[];
-  readonly proxies: RunningProxy[] = [];
+/** Runs `body` with `TOPIC`, which takes all types of messages, and a client of the first proxy. */
+export function withProxiedCluster<T>(
+  options: ProxiedOptions,
+  body: (cluster: ProxiedCluster, client: GrpcClient) => Promise<T>,
+): Promise<T> {
+  return new ProxiedCluster(options).run(async (cluster) => {
+    await cluster.putTopic(TOPIC.name, 'MIXED');
+    return body(cluster, await cluster.connect('client'));
+  });
+}
 
-  private constructor({ seed = 1, brokers = 1 }: ProxiedOptions) {
-    const simulation = new Simulation(seed, { eventsATurn: 64 });
-    this.simulation = simulation;
-    this.runtime = simulation.host('clients').boot();
-    this.remoting = new RemotingClient(this.runtime);
-    this.admin = Admin.start(this.runtime, { nameServers: NAME_SERVER });
-    this.nameServer = simulation.host('names');
-    this.brokers = Array.from({ length: brokers }, (_, index) =>
-      simulation.host(`broker-${index}`),
+/** Its brokers are `broker-0`, `broker-1` and so on. */
+export class ProxiedCluster extends SimulatedCluster {
+  readonly remoting = new RemotingClient(this.runtime);
+  readonly admin = Admin.start(this.runtime, { nameServers: NAME_SERVER });
+  readonly brokers: readonly Host[] = serversOf(this, 'broker').map(({ host }) => host);
+
+  constructor(options: ProxiedOptions) {
+    const { brokers = 1, brokerSettings = [], proxySettings = [], seed = 1 } = options;
+    const groups = Array.from({ length: brokers }, (_, index) =>
+      singleBroker(`broker-${index}`, brokerSettings),
     );
-    this.proxyHosts = [simulation.host('proxy-0'), simulation.host('proxy-1')];
+    super(
+      { groups, proxies: 2, settings: { broker: SMALL_FILES, proxy: proxySettings } },
+      { seed },
+    );
+    for (const proxy of serversOf(this, 'proxy')) proxy.memoryBytes = options.proxyMemoryBytes;
   }
 
-  /** Runs `body` with `TOPIC`, which takes all types of messages, and a client of the first proxy. */
-  static run<T>(
-    options: ProxiedOptions,
-    body: (cluster: ProxiedCluster, client: GrpcClient) => Promise<T>,
-  ): Promise<T> {
-    const cluster = new ProxiedCluster(options);
-    const running = cluster.#start(options).then((client) => body(cluster, client));
-    return cluster.simulation.settle(running, 3_600_000);
-  }
-
-  sleep(durationMs: number): Promise<void> {
-    return sleep(this.runtime.clock, durationMs);
+  /** The first one. */
+  get proxy(): RunningProxy {
+    return this.server('proxy0').running.proxy ?? assert.fail('the proxy runs');
   }
 
   connect(id: string, proxy = 0, port = 8081): Promise<GrpcClient> {
-    return GrpcClient.connect(this.runtime, { host: `proxy-${proxy}`, port }, id);
+    return GrpcClient.connect(this.runtime, { host: `proxy${proxy}`, port }, id);
   }
 
   connectHttp(proxy = 0, port = 8081): Promise<ApiClient> {
-    return ApiClient.connect(this.runtime, { host: `proxy-${proxy}`, port });
+    return ApiClient.connect(this.runtime, { host: `proxy${proxy}`, port });
   }
 
   /** Clients of the remoting protocol. */
@@ -110,32 +108,8 @@ export class ProxiedCluster {
 
   /** The samples of a metric of the first proxy. */
   metric(name: string): Record<string, string | number>[] {
-    const family = [...(this.proxies[0]?.registry.families() ?? [])].find(
-      (one) => one.name === name,
-    );
+    const family = [...this.proxy.registry.families()].find((one) => one.name === name);
     return [...(family?.samples() ?? [])].map(({ labels, value }) => ({ ...labels, value }));
-  }
-
-  async #start(options: ProxiedOptions): Promise<GrpcClient> {
-    const { brokerSettings = [], proxyMemoryBytes: memoryBytes, proxySettings = [] } = options;
-    const names = `namesrvAddr=${NAME_SERVER}`;
-    this.nameServer.start(nameServerProgram(this.nameServer));
-    await this.sleep(100);
-    for (const host of this.brokers) {
-      host.start(brokerProgram(host, [names, ...SMALL_FILES, ...brokerSettings]));
-    }
-    for (const [index, host] of this.proxyHosts.entries()) {
-      const program = proxyProgram(host, [names, ...proxySettings], (proxy) => {
-        this.proxies[index] = proxy;
-      });
-      host.start((runtime) => {
-        if (memoryBytes !== undefined) Object.assign(runtime.disk, { memoryBytes });
-        return program(runtime);
-      });
-    }
-    await this.sleep(1000);
-    await this.putTopic(TOPIC.name, 'MIXED');
-    return this.connect('client');
   }
 }
 

@@ -2,11 +2,17 @@
  * Builds a `ClusterSpec` in the simulator, with the real servers. Its methods wait in simulated time,
  * so they belong inside `run` or `simulation.settle`.
  */
+import { type Broker } from '../../broker/mod.ts';
 import { clientTls, overTls } from '../../remoting/mod.ts';
-import { type Runtime, sleep } from '../../runtime/mod.ts';
+import { makeDurableFolder, type Runtime, sleep } from '../../runtime/mod.ts';
 import { planServers, type ServerPlan } from '../../test/cluster/layout.ts';
 import { CLIENTS, type RunningCluster, serversOf } from '../../test/cluster/running-cluster.ts';
-import type { ClusterSpec, GroupSpec, Site } from '../../test/cluster/spec.ts';
+import {
+  type ClusterSpec,
+  type GroupSpec,
+  type Settings,
+  type Site,
+} from '../../test/cluster/spec.ts';
 import { writeServerFiles } from '../../test/fakes/certificates.ts';
 import type { MemoryBucket } from '../../test/s3/memory-bucket.ts';
 import type { HostOptions } from '../host.ts';
@@ -67,6 +73,11 @@ export class SimulatedCluster implements RunningCluster<SimulatedServer> {
     return found;
   }
 
+  /** The broker that runs on a host now. */
+  brokerOn({ name }: { readonly name: string }): Broker | undefined {
+    return this.server(name).running.broker;
+  }
+
   sleep(durationMs: number): Promise<void> {
     return sleep(this.runtime.clock, durationMs);
   }
@@ -94,6 +105,29 @@ export class SimulatedCluster implements RunningCluster<SimulatedServer> {
     for (const server of this.#addServers()) server.start();
   }
 
+  /**
+   * Starts the brokers of `group` at one site, on new hosts or in place of those that run there. The
+   * spec does not change, so this can add a replica to a group, or give a broker wrong settings.
+   */
+  startBrokers(group: GroupSpec, site: Site = 'east'): SimulatedServer[] {
+    return planServers({ ...this.spec, groups: [group] }, GROUND)
+      .filter((plan) => plan.role === 'broker' && plan.site === site)
+      .map((plan) => this.startServer(plan));
+  }
+
+  /** Starts a server with exactly these settings, on a new host or in place of the one of its name. */
+  startServer(plan: ServerPlan): SimulatedServer {
+    const server = this.servers.find(({ name }) => name === plan.name) ?? this.#addServer(plan);
+    server.settings = plan.settings;
+    server.restart();
+    return server;
+  }
+
+  /** Starts all servers that are down, and does not wait for them. */
+  start(): void {
+    for (const server of this.servers) server.start();
+  }
+
   /** Stops its brokers for good. */
   async removeGroup(name: string): Promise<void> {
     const leaving = this.servers.filter(({ group }) => group === name);
@@ -104,7 +138,7 @@ export class SimulatedCluster implements RunningCluster<SimulatedServer> {
 
   async heal(): Promise<void> {
     this.simulation.network.heal();
-    for (const server of this.servers) server.start();
+    this.start();
     const endMs = this.simulation.nowMs + HEAL_MS;
     for (let obstacle = this.#findObstacle(); obstacle; obstacle = this.#findObstacle()) {
       if (this.simulation.nowMs > endMs) throw new Error(`The cluster does not heal: ${obstacle}`);
@@ -118,19 +152,18 @@ export class SimulatedCluster implements RunningCluster<SimulatedServer> {
 
   /** Returns those of the spec that were not there yet. */
   #addServers(): SimulatedServer[] {
+    return planServers(this.spec, GROUND)
+      .filter((plan) => !this.servers.some(({ name }) => name === plan.name))
+      .map((plan) => this.#addServer(plan));
+  }
+
+  #addServer(plan: ServerPlan): SimulatedServer {
     const { simulation } = this;
     const { bucket, hostOptionsOf } = this.#options;
-    const prepare = (runtime: Runtime): void => {
-      if (this.#hasTls) writeServerFiles(runtime, GROUND.tlsFolder);
-    };
-    const added = planServers(this.spec, GROUND)
-      .filter((plan) => !this.servers.some(({ name }) => name === plan.name))
-      .map((plan) => {
-        const host = simulation.host(plan.name, hostOptionsOf?.(plan));
-        return new SimulatedServer(plan, { simulation, host, bucket, prepare });
-      });
-    this.servers = [...this.servers, ...added];
-    return added;
+    const host = simulation.host(plan.name, hostOptionsOf?.(plan));
+    const server = new SimulatedServer(plan, { simulation, host, bucket, prepare: writeTlsFiles });
+    this.servers = [...this.servers, server];
+    return server;
   }
 
   #findObstacle(): string | undefined {
@@ -141,4 +174,13 @@ export class SimulatedCluster implements RunningCluster<SimulatedServer> {
     const masterless = this.spec.groups.find(({ name }) => this.findMaster(name) === undefined);
     return masterless && `${masterless.name} has no master`;
   }
+}
+
+/** Only once, because a server may start again with a full disk. */
+function writeTlsFiles(runtime: Runtime, settings: Settings): void {
+  const { tlsFolder } = GROUND;
+  const isNeeded = settings.some((line) => line.includes(`=${tlsFolder}/`));
+  if (!isNeeded || runtime.disk.exists(`${tlsFolder}/server.key`)) return;
+  makeDurableFolder(runtime.disk, tlsFolder);
+  writeServerFiles(runtime, tlsFolder);
 }

@@ -24,7 +24,7 @@ export interface ServerParts {
   readonly host: Host;
   readonly bucket: MemoryBucket | undefined;
   /** Runs in each new process, before its program. */
-  readonly prepare: (runtime: Runtime) => void;
+  readonly prepare: (runtime: Runtime, settings: Settings) => void;
 }
 
 export class SimulatedServer implements Server {
@@ -36,6 +36,8 @@ export class SimulatedServer implements Server {
   readonly host: Host;
   /** For its next start. */
   settings: Settings;
+  /** How much memory its next processes see, if not the usual. */
+  memoryBytes: number | undefined;
   /** Gives its next processes another runtime, for example to watch their disk or their log. */
   adapt = (runtime: Runtime): Runtime => runtime;
   readonly #parts: ServerParts;
@@ -79,7 +81,9 @@ export class SimulatedServer implements Server {
     if (this.isRunning) return;
     const program = this.#program();
     this.host.start((runtime) => {
-      this.#parts.prepare(runtime);
+      this.#parts.prepare(runtime, this.settings);
+      const { memoryBytes } = this;
+      if (memoryBytes !== undefined) Object.assign(runtime.disk, { memoryBytes });
       return program(this.adapt(runtime));
     });
   }

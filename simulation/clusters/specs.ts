@@ -1,5 +1,5 @@
 /** The parts of a `ClusterSpec` that many simulated tests share. */
-import type { ClusterSpec, Settings } from '../../test/cluster/spec.ts';
+import type { ClusterSpec, GroupSpec, Settings } from '../../test/cluster/spec.ts';
 
 /** The address of the first name server. */
 export const NAME_SERVER = 'names0:9876';
@@ -22,4 +22,9 @@ export function singleBrokers(length: number, settings: Settings = []): ClusterS
     groups: Array.from({ length }, (_, index) => ({ name: `broker-${'abcdef'.charAt(index)}` })),
     settings: { broker: [...MODEST_FILES, ...settings] },
   };
+}
+
+/** A group of one broker, whose host has the group's name. */
+export function singleBroker(name: string, settings: Settings = []): GroupSpec {
+  return { name, hosts: [name], settings };
 }

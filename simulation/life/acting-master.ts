@@ -3,20 +3,14 @@
  * faults on all of them and on the name server. Clients check the models of this folder. What waits may
  * come twice here, and through either group, but it must come.
  */
+
 import { topicRouteData } from '../../protocol/bodies/mod.ts';
 import { nameServerRequests, PERMISSION } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import { type Demand, unmetDemands } from '../checks/liveness.ts';
-import {
-  ACTING,
-  ActingPair,
-  AUTO_SYNC,
-  MASTER,
-  NAMES,
-  OTHER,
-  SLAVE,
-} from '../clusters/acting-pair.ts';
+import { ACTING, ActingPair, AUTO_SYNC, MASTER, OTHER, SLAVE } from '../clusters/acting-pair.ts';
+import { NAME_SERVER } from '../clusters/specs.ts';
 import { forbidGlobals } from '../core/forbidden-globals.ts';
 import { injectFaults } from '../faults/fault-injector.ts';
 import type { Trouble } from '../faults/faults.ts';
@@ -104,7 +98,7 @@ class Clients {
 
   constructor(pair: ActingPair) {
     this.#pair = pair;
-    this.#runtime = pair.simulation.host('clients').boot();
+    this.#runtime = pair.runtime;
     // A commit at the slave reaches the master later. `#commitAtSlave` checks that it does.
     for (const model of this.#pulled) model.hasJournal = false;
     const sources = [...this.#waiting, this.#transactions];
@@ -133,7 +127,7 @@ class Clients {
     const remoting = new RemotingClient(this.#runtime, { callTimeoutMs: 500 });
     const isRouted = async (): Promise<boolean> => {
       const row = nameServerRequests.GET_ROUTEINFO_BY_TOPIC;
-      const { body } = await remoting.request(NAMES, row, { header: { topic: 'orders' } });
+      const { body } = await remoting.request(NAME_SERVER, row, { header: { topic: 'orders' } });
       const { brokerDatas, queueDatas } = topicRouteData.decode(body);
       const isWritable = ((queueDatas[0]?.perm ?? 0) & PERMISSION.write) !== 0;
       return isWritable && brokerDatas[0]?.brokerAddrs.size === 2;

@@ -1,10 +1,12 @@
 /** The servers of earlier releases run in the simulator, beside the present ones. */
+
 import { scryptSync } from 'node:crypto';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { brokerRequests } from '../../protocol/mod.ts';
 import { RemotingClient, signing } from '../../remoting/mod.ts';
-import { CLOSED, ClosedCluster } from '../../test/fakes/closed-cluster.ts';
+import { WITH_USERS } from '../../test/cluster/layout.ts';
+import { withClosedCluster } from '../../test/fakes/closed-cluster.ts';
 import { Group } from '../../test/fakes/group-world.ts';
 import { checkOutEarlierRelease } from '../../test/processes/earlier-release.ts';
 import { Scratch } from '../../test/processes/scratch.ts';
@@ -130,12 +132,12 @@ test('the lives notice that 0.3 refuses messages that it has stored, and does no
 });
 
 test('an older broker admits nobody by an encrypted password, and loses none', () =>
-  ClosedCluster.run({ mounted: { [KEY_PATH]: () => keyLine(1) } }, async (it) => {
+  withClosedCluster({ mounted: { [KEY_PATH]: () => keyLine(1) } }, async (it) => {
     const shop = await it.addUser('shop', 'Allow Pub Topic:orders');
-    const [host, address] = [await it.addGroup('other', [ENCRYPTING]), 'other:10911'];
+    const [host, address] = [await it.startGroup('other', [ENCRYPTING]), 'other:10911'];
     const restart = (version: Version, ...more: string[]): Promise<void> => {
       host.kill();
-      host.start(version.brokerProgram(host, [...CLOSED, ...present.SMALL_FILES, ...more]));
+      host.start(version.brokerProgram(host, [...WITH_USERS, ...present.SMALL_FILES, ...more]));
       return it.sleep(3000);
     };
     const file = host.readFile(`${present.STORE}/config/gantry-users.json`);
@@ -196,13 +198,13 @@ test('passwords get the derived key only when no replica runs 0.3, which keeps a
 });
 
 test('a store with users that 0.3 has secured is not served by omission', () =>
-  ClosedCluster.run({}, async (it) => {
+  withClosedCluster({}, async (it) => {
     await it.addUser('shop', 'Allow Pub Topic:orders');
-    const host = await it.addGroup('other');
+    const host = await it.startGroup('other');
     host.kill();
     host.replaceDisk();
     const settings = [...present.SMALL_FILES, 'namesrvAddr=names:9876'];
-    host.start(third.version.brokerProgram(host, [...CLOSED, ...settings]));
+    host.start(third.version.brokerProgram(host, [...WITH_USERS, ...settings]));
     await it.sleep(5000);
     host.kill();
     const start = present.brokerProgram(host, settings);

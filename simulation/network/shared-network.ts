@@ -147,6 +147,11 @@ export class SharedNetwork {
     if (this.#bound.get(key)?.process === process) this.#bound.delete(key);
   }
 
+  /** `host:port` of all listeners. */
+  get listening(): string[] {
+    return [...this.#bound.keys()];
+  }
+
   findBound(machine: Machine, port: number): Bound | undefined {
     const bound = this.#bound.get(`${machine.name}:${port}`);
     return bound?.process.alive === true ? bound : undefined;

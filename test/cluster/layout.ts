@@ -87,7 +87,7 @@ class SitePlan {
   }
 
   #brokers(group: GroupSpec): ServerPlan[] {
-    const names = namesOf(this.#site, group.name, brokerCountOf(group));
+    const names = this.#brokerNames(group, this.#site);
     return names.map((name, index) => {
       const own = [
         `brokerName=${group.name}`,
@@ -97,6 +97,13 @@ class SitePlan {
       ];
       return this.#plan(name, 'broker', own, group);
     });
+  }
+
+  #brokerNames(group: GroupSpec, site: Site): string[] {
+    const prefix = this.#spec.hasStandby ? `${site}-` : '';
+    return (
+      group.hosts?.map((host) => prefix + host) ?? namesOf(site, group.name, brokerCountOf(group))
+    );
   }
 
   #replication({ replication = 'single' }: GroupSpec, names: string[], index: number): Settings {
@@ -129,7 +136,7 @@ class SitePlan {
   #otherSite(group: GroupSpec): Settings {
     if (!this.#spec.hasStandby) return [];
     const other = this.#site === 'east' ? 'west' : 'east';
-    const brokers = namesOf(other, group.name, brokerCountOf(group));
+    const brokers = this.#brokerNames(group, other);
     return [
       `siteName=${this.#site}`,
       `startAsStandby=${this.#site === 'west'}`,

@@ -15,6 +15,8 @@ export interface GroupSpec {
   readonly replication?: Replication;
   /** By default three, if the group is replicated. */
   readonly brokers?: number;
+  /** Names its brokers, instead of `brokers`. With a standby, each name begins with its site. */
+  readonly hosts?: readonly string[];
   readonly settings?: Settings;
 }
 
@@ -46,6 +48,6 @@ export function isSecured({ security = 'none' }: ClusterSpec): boolean {
   return security !== 'none';
 }
 
-export function brokerCountOf({ replication = 'single', brokers }: GroupSpec): number {
-  return brokers ?? (replication === 'single' ? 1 : 3);
+export function brokerCountOf({ replication = 'single', brokers, hosts }: GroupSpec): number {
+  return hosts?.length ?? brokers ?? (replication === 'single' ? 1 : 3);
 }

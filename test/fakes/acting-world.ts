@@ -1,4 +1,5 @@
-/** A configured pair and another group in the simulator, with a client that names its broker. */
+/** The requests of a client that names its broker, for an `ActingPair`. */
+
 import {
   brokerRequests,
   type Command,
@@ -7,7 +8,6 @@ import {
   parseProperties,
 } from '../../protocol/mod.ts';
 import { RemotingClient, signing } from '../../remoting/mod.ts';
-import { type Runtime, sleep } from '../../runtime/mod.ts';
 import {
   ActingPair,
   MASTER,
@@ -15,30 +15,39 @@ import {
   type PairSettings,
 } from '../../simulation/clusters/acting-pair.ts';
 import type { Fields } from '../../simulation/life/group-client.ts';
-import { ADMIN } from './closed-cluster.ts';
+import { ADMIN } from '../cluster/spec.ts';
 
 export const QUEUE = { consumerGroup: 'readers', topic: 'orders', queueId: 0 };
 
+/** Runs `body` when the slave follows its master, and both groups have `QUEUE`. */
+export function withActingPair(
+  settings: PairSettings,
+  body: (world: ActingWorld) => Promise<void>,
+): Promise<void> {
+  const world = new ActingWorld(1, settings);
+  const run = async (): Promise<void> => {
+    // A slave that registers before its master asks for it again only after a whole period.
+    await world.sleep(1000);
+    world.slave.kill();
+    world.slave.restart();
+    await world.sleep(1000);
+    const group = JSON.stringify({ groupName: QUEUE.consumerGroup });
+    for (const broker of [MASTER, OTHER]) {
+      await world.putTopic(broker, QUEUE.topic);
+      await world.ask(broker, 'UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', {}, group);
+    }
+    await world.sleep(200);
+    await body(world);
+  };
+  return world.simulation.settle(run(), 3_600_000);
+}
+
 export class ActingWorld extends ActingPair {
-  readonly runtime: Runtime = this.simulation.host('clients').boot();
   readonly client: RemotingClient = new RemotingClient(signing(this.runtime, ADMIN), {
     callTimeoutMs: 10_000,
     onRequest: (command) => this.onRequest(command),
   });
   onRequest: (command: Command) => void = () => undefined;
-
-  /** Runs `body` when the slave follows its master, and both groups have `QUEUE`. */
-  static run(settings: PairSettings, body: (world: ActingWorld) => Promise<void>): Promise<void> {
-    const world = new ActingWorld(1, settings);
-    return world.simulation.settle(
-      world.#prepare().then(() => body(world)),
-      3_600_000,
-    );
-  }
-
-  sleep(durationMs: number): Promise<void> {
-    return sleep(this.runtime.clock, durationMs);
-  }
 
   ask(
     broker: string,
@@ -117,19 +126,5 @@ export class ActingWorld extends ActingPair {
   async killMaster(): Promise<void> {
     await this.sleep(100);
     this.master.kill();
-  }
-
-  async #prepare(): Promise<void> {
-    // A slave that registers before its master asks for it again only after a whole period.
-    await this.sleep(1000);
-    this.slave.kill();
-    this.slave.restart();
-    await this.sleep(1000);
-    const group = JSON.stringify({ groupName: QUEUE.consumerGroup });
-    for (const broker of [MASTER, OTHER]) {
-      await this.putTopic(broker, QUEUE.topic);
-      await this.ask(broker, 'UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', {}, group);
-    }
-    await this.sleep(200);
   }
 }

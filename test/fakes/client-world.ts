@@ -1,4 +1,5 @@
 /** Real servers in a simulation, with the topic `orders`, for tests of the client library. */
+
 import {
   Admin,
   type ClientOptions,
@@ -7,7 +8,10 @@ import {
   type Runtime,
   type TopicRequest,
 } from '../../client/mod.ts';
-import { ADMIN, ClosedCluster, NAME_SERVER } from './closed-cluster.ts';
+import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
+import { ADMIN } from '../cluster/spec.ts';
+import type { ClosedCluster } from './closed-cluster.ts';
+import { withClosedCluster } from './closed-cluster.ts';
 
 export interface ClientWorld {
   readonly cluster: ClosedCluster;
@@ -27,7 +31,7 @@ export function withClientWorld(
   brokers: readonly string[],
   body: (world: ClientWorld) => Promise<void>,
 ): Promise<void> {
-  return ClosedCluster.run({ brokers }, async (cluster) => {
+  return withClosedCluster({ brokers }, async (cluster) => {
     const warnings: string[] = [];
     const note = (sentence: string) => void warnings.push(sentence);
     const log: Log = { info: () => undefined, warn: note, error: note, with: () => log };
@@ -47,7 +51,7 @@ export function withClientWorld(
     const failOver = async () => {
       const former = cluster.masterHost;
       former.kill();
-      const isMaster = (host: typeof former) => cluster.brokers.get(host)?.role.isMaster;
+      const isMaster = (host: typeof former) => cluster.brokerOn(host)?.role.isMaster;
       while (!cluster.brokerHosts.some((host) => host !== former && isMaster(host))) {
         await cluster.sleep(200);
       }

@@ -1,4 +1,6 @@
-/** A simulated cluster with authentication: a name server, controllers, two brokers and a proxy. */
+/** Shortcuts for the users of a secured cluster: a group of the brokers `a` and `b`, and a proxy. */
+
+import assert from 'node:assert/strict';
 import { createHmac } from 'node:crypto';
 import type { Broker } from '../../broker/mod.ts';
 import { DirectAdmin } from '../../client/mod.ts';
@@ -6,31 +8,25 @@ import { loadConfig } from '../../config/mod.ts';
 import { containerSchema, startContainer } from '../../container/mod.ts';
 import type { PolicyEntry, TenantChange } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, type Command, type Credentials } from '../../protocol/mod.ts';
-import { clientTls, type Outgoing, overTls, RemotingClient, signing } from '../../remoting/mod.ts';
-import { makeDurableFolder, type Runtime, sleep } from '../../runtime/mod.ts';
+import { type Outgoing, plainOf, RemotingClient, signing } from '../../remoting/mod.ts';
+import type { Runtime } from '../../runtime/mod.ts';
 import { ApiClient, signInHeaders } from '../../simulation/clients/api-client.ts';
 import { GrpcClient } from '../../simulation/clients/grpc-client.ts';
-import * as servers from '../../simulation/clusters/servers.ts';
-import type { Host, Main } from '../../simulation/host.ts';
-import { Simulation } from '../../simulation/mod.ts';
+import { SMALL_FILES } from '../../simulation/clusters/servers.ts';
+import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
+import { NAME_SERVER, singleBroker } from '../../simulation/clusters/specs.ts';
+import type { Host } from '../../simulation/host.ts';
+import { WITH_USERS } from '../cluster/layout.ts';
+import { ADMIN, type ClusterSpec, type Settings } from '../cluster/spec.ts';
 import { isSearch } from '../form.ts';
 import { writeServerFiles } from './certificates.ts';
 
-export const ADMIN: Credentials = { accessKey: 'admin', secretKey: 'admin-password' };
-export const SERVERS: Credentials = { accessKey: 'servers', secretKey: 'servers-password' };
 /** How a password begins in the log. Its reader could test guesses of the servers' password. */
 export const ENCRYPTED_PASSWORD = '~~~encrypted:';
-export const NAME_SERVER = 'names:9876';
 /** The first bytes of a replica with the id 9. */
 export const REPLICA_HANDSHAKE = Buffer.from('00000001000000000000000000000009', 'hex');
 
-export const CLOSED = [
-  'authenticationEnabled=true',
-  'authorizationEnabled=true',
-  'signAsRole=true',
-  `initAuthenticationUser=${JSON.stringify({ username: ADMIN.accessKey, password: ADMIN.secretKey })}`,
-  `innerClientAuthenticationCredentials=${JSON.stringify(SERVERS)}`,
-];
+const BROKERS = ['a', 'b'];
 const HTTP = ['httpEnabled=true', 'passwordsWithoutTls=true'];
 const CERTIFICATE = ['tls.server.certPath=/tls/server.pem', 'tls.server.keyPath=/tls/server.key'];
 export const ENFORCED_TLS = [...CERTIFICATE, 'tls.server.mode=enforcing', 'useTLS=true'];
@@ -49,41 +45,42 @@ export interface ClosedOptions {
   readonly mounted?: Readonly<Record<string, (host: Host) => string>>;
 }
 
-export class ClosedCluster {
-  readonly simulation: Simulation;
-  readonly brokerHosts: Host[];
-  readonly brokers = new Map<Host, Broker>();
-  /** Of all servers. */
-  readonly hosts: Host[] = [];
-  /** `host:port` of all that a server has listened on. */
-  readonly ports = new Set<string>();
+export function withClosedCluster(
+  options: ClosedOptions,
+  body: (it: ClosedCluster) => Promise<void>,
+): Promise<void> {
+  const cluster = new ClosedCluster(options);
+  cluster.start();
+  // Some tests begin with servers that cannot become ready.
+  const running = cluster.sleep(15_000).then(() => body(cluster));
+  return cluster.simulation.settle(running, 3_600_000);
+}
+
+export class ClosedCluster extends SimulatedCluster {
+  readonly brokerHosts = BROKERS.map((name) => this.server(name).host);
   /** Of the host on which clients run, without TLS. */
-  readonly plain: Runtime;
-  #runtime: Runtime;
+  readonly plain = plainOf(this.runtime);
   readonly #clients = new Map<string, RemotingClient>();
 
-  constructor({ all = [], diskBytes, mounted = {} }: ClosedOptions) {
-    this.simulation = new Simulation(1, { eventsATurn: all.includes('useTLS=true') ? 1 : 64 });
+  constructor(options: ClosedOptions) {
+    const { diskBytes, mounted = {} } = options;
+    super(specOf(options), {
+      hostOptionsOf: ({ group }) => (group === 'group' && diskBytes ? { diskBytes } : {}),
+    });
     for (const entry of Object.entries(mounted)) this.simulation.mounted.set(...entry);
-    this.brokerHosts = ['a', 'b'].map((name) =>
-      this.simulation.host(name, diskBytes ? { diskBytes } : {}),
-    );
-    this.plain = this.simulation.host('clients').boot();
-    this.#runtime = this.plain;
   }
 
-  static run(options: ClosedOptions, body: (it: ClosedCluster) => Promise<void>): Promise<void> {
-    const cluster = new ClosedCluster(options);
-    const running = cluster.#start(options).then(() => body(cluster));
-    return cluster.simulation.settle(running, 3_600_000);
+  /** Those of the first group that run. */
+  get brokers(): Broker[] {
+    return this.brokerHosts.flatMap((host) => this.brokerOn(host) ?? []);
   }
 
   get masterHost(): Host {
-    const host = this.brokerHosts.find(
-      (one) => one.isRunning && this.brokers.get(one)?.role.isMaster,
-    );
-    if (host === undefined) throw new Error('There is no master');
-    return host;
+    return this.findMaster('group')?.host ?? assert.fail('There is no master');
+  }
+
+  get masterBroker(): Broker {
+    return this.server(this.masterHost.name).broker;
   }
 
   get master(): string {
@@ -97,38 +94,25 @@ export class ClosedCluster {
 
   /** Whether both brokers have the same log. */
   get isInSync(): boolean {
-    return new Set(Array.from(this.brokers.values(), ({ store }) => store.writtenEnd)).size === 1;
+    return new Set(BROKERS.map((name) => this.server(name).broker.store.writtenEnd)).size === 1;
   }
 
   runtimeOf(credentials: Credentials | undefined): Runtime {
-    return signing(this.#runtime, credentials);
+    return signing(this.runtime, credentials);
   }
 
-  sleep(durationMs: number): Promise<void> {
-    return sleep(this.plain.clock, durationMs);
-  }
-
-  /** Starts a group of one broker, without TLS. */
-  async addGroup(name: string, more: readonly string[] = [], memoryBytes?: number): Promise<Host> {
-    const host = this.simulation.host(name);
-    const settings = [...CLOSED, `namesrvAddr=${NAME_SERVER}`, ...servers.SMALL_FILES];
-    const program = servers.brokerProgram(host, [...settings, ...more]);
-    this.#boot(host, (runtime) => {
-      if (memoryBytes !== undefined) Object.assign(runtime.disk, { memoryBytes });
-      return program(runtime);
-    });
+  /** Starts a group of one broker. */
+  async startGroup(name: string, more: Settings = [], memoryBytes?: number): Promise<Host> {
+    this.addGroup(singleBroker(name, more));
+    this.server(name).memoryBytes = memoryBytes;
     await this.sleep(5000);
-    return host;
+    return this.server(name).host;
   }
 
   /** Starts another proxy. */
-  async addProxy(name: string, more: readonly string[], usual = CLOSED): Promise<void> {
-    const host = this.simulation.host(name);
+  async addProxy(name: string, more: Settings, usual = WITH_USERS): Promise<void> {
     const settings = [...usual, `namesrvAddr=${NAME_SERVER}`, ...more];
-    this.#boot(
-      host,
-      servers.proxyProgram(host, settings, () => undefined),
-    );
+    this.startServer({ name, role: 'proxy', site: 'east', group: undefined, settings });
     await this.sleep(1000);
   }
 
@@ -137,31 +121,23 @@ export class ClosedCluster {
     const host = this.simulation.host('container');
     const { config, given } = loadConfig(containerSchema, {
       host: { name: host.name, address: host.name, homeFolder: '/data', environment: {} },
-      assignments: [...CLOSED, ...settings],
+      assignments: [...WITH_USERS, ...settings],
     });
     const openBroker = () => Promise.reject(new Error('there is no such file'));
-    this.#boot(host, async (runtime) => {
+    host.start(async (runtime) => {
+      writeServerFiles(runtime, '/tls');
       await startContainer(runtime, config, { given, openBroker });
     });
     await this.sleep(1000);
   }
 
   /** Starts the DLedger group `voters`, on the hosts `n0` to `n2`. */
-  async addDledgerGroup(settings: readonly string[] = []): Promise<Broker[]> {
-    const ids = ['n0', 'n1', 'n2'];
-    const started: Broker[] = [];
-    const peers = `dLegerPeers=${ids.map((id) => `${id}-${id}:40911`).join(';')}`;
-    const group = ['brokerName=voters', 'enableDLegerCommitLog=true', peers];
-    for (const id of ids) {
-      const host = this.simulation.host(id);
-      const own = [...CLOSED, ...group, `dLegerSelfId=${id}`, ...servers.SMALL_FILES, ...settings];
-      this.#boot(
-        host,
-        servers.brokerProgram(host, own, (broker) => started.push(broker)),
-      );
-    }
+  async addDledgerGroup(more: Settings = []): Promise<Broker[]> {
+    const hosts = ['n0', 'n1', 'n2'];
+    const settings = ['namesrvAddr=', ...more];
+    this.addGroup({ name: 'voters', replication: 'dledger', hosts, settings });
     await this.sleep(5000);
-    return started;
+    return hosts.map((name) => this.server(name).broker);
   }
 
   /** Each rule is written like `Allow Pub,Sub Topic:orders`, perhaps with addresses after it. */
@@ -222,73 +198,17 @@ export class ClosedCluster {
     who: Credentials | undefined,
     port = 8081,
     id = 'client',
-    host = 'proxy',
+    host = 'proxy0',
   ): Promise<GrpcClient> {
-    const client = await GrpcClient.connect(this.#runtime, { host, port }, id);
+    const client = await GrpcClient.connect(this.runtime, { host, port }, id);
     if (who !== undefined) client.metadata = signedMetadata(this.plain, who);
     return client;
   }
 
-  async httpClient(who: Credentials | undefined, port = 8081, host = 'proxy'): Promise<ApiClient> {
-    const client = await ApiClient.connect(this.#runtime, { host, port });
+  async httpClient(who: Credentials | undefined, port = 8081, host = 'proxy0'): Promise<ApiClient> {
+    const client = await ApiClient.connect(this.runtime, { host, port });
     if (who !== undefined) client.headers = signInHeaders(who);
     return client;
-  }
-
-  async #start({
-    all = [],
-    brokers = [],
-    controllerCount = isSearch ? 3 : 1,
-    nameServer = [],
-    proxy: ofProxy = [],
-  }: ClosedOptions): Promise<void> {
-    const settings = [...CLOSED, ...all];
-    const ofClients = [...settings, `namesrvAddr=${NAME_SERVER}`];
-    const [names, proxy] = [this.simulation.host('names'), this.simulation.host('proxy')];
-    const controllers = ['controller', 'second', 'third']
-      .slice(0, controllerCount)
-      .map((name) => this.simulation.host(name));
-    if (all.includes('useTLS=true')) {
-      this.#runtime = overTls(this.plain, clientTls({ verifiesServer: false }));
-    }
-    this.#boot(names, servers.nameServerProgram(names, [...settings, ...nameServer]));
-    for (const host of controllers) {
-      this.#boot(host, servers.controllerProgram(host, controllers, undefined, settings));
-    }
-    const group = [
-      'brokerName=group',
-      'enableControllerMode=true',
-      `controllerAddr=${controllers.map(({ name }) => `${name}:9878`).join(';')}`,
-      'groupListenPort=10921',
-    ];
-    for (const host of this.brokerHosts) {
-      const own = [...ofClients, ...group, ...servers.SMALL_FILES, ...brokers];
-      this.#boot(
-        host,
-        servers.brokerProgram(host, own, (broker) => this.brokers.set(host, broker)),
-      );
-    }
-    this.#boot(
-      proxy,
-      servers.proxyProgram(proxy, [...ofClients, ...HTTP, ...ofProxy], () => undefined),
-    );
-    await this.sleep(15_000);
-  }
-
-  #boot(host: Host, program: Main): void {
-    this.hosts.push(host);
-    host.start((runtime) => {
-      const { disk, network } = runtime;
-      makeDurableFolder(disk, '/tls');
-      // A host can restart with a full disk.
-      if (!disk.exists('/tls/server.key')) writeServerFiles(runtime, '/tls');
-      const listen = network.listen.bind(network);
-      network.listen = (address, accept) => {
-        this.ports.add(`${host.name}:${address.port}`);
-        return listen(address, accept);
-      };
-      return program(runtime);
-    });
   }
 }
 
@@ -297,4 +217,21 @@ export function signedMetadata({ clock }: Runtime, who: Credentials): Record<str
   const signature = createHmac('sha1', who.secretKey).update(time).digest('hex');
   const authorization = `MQv2-HMAC-SHA1 Credential=${who.accessKey}//x, SignedHeaders=x-mq-date-time, Signature=${signature}`;
   return { authorization, 'x-mq-date-time': time };
+}
+
+function specOf(options: ClosedOptions): ClusterSpec {
+  const { all = [], brokers = [], nameServer = [], proxy = [] } = options;
+  const settings = ['groupListenPort=10921', 'totalReplicas=1', ...all, ...brokers];
+  return {
+    groups: [{ name: 'group', replication: 'controllers', hosts: BROKERS, settings }],
+    controllers: options.controllerCount ?? (isSearch ? 3 : 1),
+    proxies: 1,
+    security: all.includes('useTLS=true') ? 'users and TLS' : 'users',
+    settings: {
+      nameserver: [...all, ...nameServer],
+      controller: all,
+      broker: SMALL_FILES,
+      proxy: [...all, ...HTTP, ...proxy],
+    },
+  };
 }

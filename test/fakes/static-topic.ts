@@ -1,7 +1,7 @@
 /**
- * A static topic on simulated brokers, created and moved by the same requests as mqadmin sends. Each
- * broker has the name of its host and knows one name server.
+ * A static topic on simulated brokers, created and moved by the same requests as mqadmin sends.
  */
+
 import {
   type LogicQueueMappingItem,
   topicQueueMappingDetail,
@@ -9,8 +9,10 @@ import {
 } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, type Command, type RequestHeader } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
-import { brokerProgram, nameServerProgram } from '../../simulation/clusters/servers.ts';
-import type { Host, Simulation } from '../../simulation/mod.ts';
+import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
+import { singleBroker } from '../../simulation/clusters/specs.ts';
+import type { Simulation } from '../../simulation/mod.ts';
+import { type ClusterSpec } from '../cluster/spec.ts';
 
 type Requests = typeof brokerRequests;
 type Name = Extract<keyof Requests, string>;
@@ -18,36 +20,36 @@ type Name = Extract<keyof Requests, string>;
 export const TOPIC = 'orders';
 /** mqadmin leaves a gap between the parts of a queue, so that late messages have offsets too. */
 const BLOCK = 10_000;
-const REGISTERED_MS = 2000;
 
 export class StaticTopic {
-  readonly simulation: Simulation;
-  readonly hosts: ReadonlyMap<string, Host>;
-  readonly #settings: readonly string[];
+  readonly cluster: SimulatedCluster;
   readonly #client: RemotingClient;
   readonly #queues = new Map<number, LogicQueueMappingItem[]>();
   /** Number of physical queues by broker. */
   readonly #counts = new Map<string, number>();
   #epoch = 1;
-  /** For brokers that were started elsewhere. */
+  /** For a group whose host has another name. */
   hostOf = (broker: string): string => broker;
 
-  constructor(simulation: Simulation, names: readonly string[], settings: readonly string[] = []) {
-    this.simulation = simulation;
-    this.#settings = ['namesrvAddr=names:9876', ...settings];
-    const nameServer = simulation.host('names');
-    nameServer.start(nameServerProgram(nameServer));
-    this.hosts = new Map(names.map((name) => [name, simulation.host(name)]));
-    this.#client = new RemotingClient(simulation.host('mqadmin').boot(), { callTimeoutMs: 30_000 });
+  constructor(cluster: SimulatedCluster) {
+    this.cluster = cluster;
+    this.#client = new RemotingClient(cluster.runtime, { callTimeoutMs: 30_000 });
   }
 
-  /** Starts brokers and waits until the name server knows them. */
-  async start(...names: readonly string[]): Promise<void> {
-    for (const name of names) {
-      const host = this.hosts.get(name) as Host;
-      host.start(brokerProgram(host, this.#settings));
-    }
-    await this.simulation.run(REGISTERED_MS);
+  /** On single brokers with these names. */
+  static async start(names: readonly string[], more: Partial<ClusterSpec> = {}) {
+    const groups = names.map((name) => singleBroker(name));
+    const topic = new StaticTopic(new SimulatedCluster({ groups, ...more }));
+    await topic.heal();
+    return topic;
+  }
+
+  get simulation(): Simulation {
+    return this.cluster.simulation;
+  }
+
+  heal(): Promise<void> {
+    return this.simulation.settle(this.cluster.heal());
   }
 
   /** Resolves with any answer, even a refusal. */

@@ -24,7 +24,7 @@ export function hasOneLogFile(broker: Broker | undefined): boolean {
 }
 
 export async function waitUntilTiered(pair: SitePair, broker: string): Promise<void> {
-  const isShort = () => hasOneLogFile(pair.brokers.get(broker));
+  const isShort = () => hasOneLogFile(pair.server(broker).running.broker);
   await pair.simulation.run(60_000, isShort);
   assert.ok(isShort(), 'all full files have left the disk');
 }

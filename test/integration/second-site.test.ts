@@ -1,9 +1,11 @@
 /** The guide to a second site, with real processes, verified TLS and authentication. */
+
 import { writeFileSync } from 'node:fs';
 import { expect, onTestFailed, test, vi } from 'vitest';
 import { Producer } from '../../client/mod.ts';
+import { WITH_USERS } from '../cluster/layout.ts';
+import { ADMIN } from '../cluster/spec.ts';
 import { authority } from '../fakes/certificates.ts';
-import { ADMIN, CLOSED } from '../fakes/closed-cluster.ts';
 import { gantry, runBroker, writeServerCertificate } from '../processes/gantry.ts';
 import type { Running } from '../processes/running.ts';
 import { Scratch } from '../processes/scratch.ts';
@@ -13,7 +15,7 @@ const WAIT = { timeout: 60_000, interval: 100 };
 
 function startSite(folder: string, site: string): Running[] {
   const security = {
-    ...Object.fromEntries(CLOSED.map((line) => line.split('=') as [string, string])),
+    ...Object.fromEntries(WITH_USERS.map((line) => line.split('=') as [string, string])),
     ...writeServerCertificate(`${folder}/${site}`),
     'tls.client.authServer': true,
     'tls.client.serverName': 'server',

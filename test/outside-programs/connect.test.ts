@@ -4,7 +4,8 @@
  */
 import { expect, test } from 'vitest';
 import { responseCodes } from '../../protocol/mod.ts';
-import { ProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
+import type { ProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
+import { withProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
 import { BROKER_NAME, bodiesOf, RemotingProgram } from './remoting-program.ts';
 
 const LIBRARY_4_9_5 = 403;
@@ -13,7 +14,7 @@ const WORKERS = 'DefaultConnectCluster';
 
 function withWorker(body: (worker: RemotingProgram, cluster: ProxiedCluster) => Promise<void>) {
   const brokerSettings = ['autoCreateTopicEnable=false', 'autoCreateSubscriptionGroup=false'];
-  return ProxiedCluster.run({ brokerSettings }, (cluster) =>
+  return withProxiedCluster({ brokerSettings }, (cluster) =>
     body(new RemotingProgram(cluster, LIBRARY_4_9_5), cluster),
   );
 }

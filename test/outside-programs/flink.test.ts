@@ -1,7 +1,8 @@
 /** What the Flink connector asks for. Its sources pull; Flink's checkpoints hold their offsets. */
 import { expect, test } from 'vitest';
 import { encodeBatch, responseCodes } from '../../protocol/mod.ts';
-import { ProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
+import type { ProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
+import { withProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
 import { BROKER_NAME, bodiesOf, RemotingProgram } from './remoting-program.ts';
 
 const LIBRARY_5_1_1 = 435;
@@ -9,7 +10,7 @@ const QUEUE = { topic: 'orders', queueId: 0, bname: BROKER_NAME, ReqT: 0 };
 const READER = { ...QUEUE, consumerGroup: 'job' };
 
 function withJob(body: (job: RemotingProgram, cluster: ProxiedCluster) => Promise<void>) {
-  return ProxiedCluster.run({}, (cluster) =>
+  return withProxiedCluster({}, (cluster) =>
     body(new RemotingProgram(cluster, LIBRARY_5_1_1), cluster),
   );
 }

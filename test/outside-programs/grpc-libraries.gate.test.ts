@@ -1,4 +1,5 @@
 /** What the gRPC libraries for C++ and C# do in their own way, or cannot do without. */
+
 import { createHmac, hash } from 'node:crypto';
 import { deflateSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
@@ -8,22 +9,23 @@ import {
   deliveries,
   GROUP,
   message,
-  ProxiedCluster,
   receive,
   send,
   TOPIC,
+  withProxiedCluster,
 } from '../../simulation/clusters/proxied-cluster.ts';
-import { ADMIN, ClosedCluster, signedMetadata } from '../fakes/closed-cluster.ts';
+import { ADMIN } from '../cluster/spec.ts';
+import { signedMetadata, withClosedCluster } from '../fakes/closed-cluster.ts';
 import { RemotingProgram } from './remoting-program.ts';
 
 const CLIENT_TYPE = { PRODUCER: 1, PUSH_CONSUMER: 2 };
 const ENCODING = { IDENTITY: 1, GZIP: 2 };
 const MESSAGE_TYPE = { TRANSACTION: 4 };
-const ENDPOINTS = { scheme: 1, addresses: [{ host: 'proxy-0', port: 8081 }] };
+const ENDPOINTS = { scheme: 1, addresses: [{ host: 'proxy0', port: 8081 }] };
 const PRODUCER = { clientType: CLIENT_TYPE.PRODUCER, publishing: { topics: [TOPIC] } };
 
 test('both sign in capitals: C++ with a region after the user, C# with the user alone', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     const client = await cluster.grpcClient(undefined);
     const time = signedMetadata(cluster.plain, ADMIN)['x-mq-date-time'] ?? '';
     const beat = async (credential: string, password: string): Promise<string> => {
@@ -42,7 +44,7 @@ test('both sign in capitals: C++ with a region after the user, C# with the user 
 
 describe('C++', () => {
   test('a push consumer names an invisible time and no wait, and its messages are renewed', () =>
-    ProxiedCluster.run({}, async (cluster, client) => {
+    withProxiedCluster({}, async (cluster, client) => {
       const subscription = { group: GROUP, subscriptions: [{ topic: TOPIC }] };
       const beat = { clientType: CLIENT_TYPE.PUSH_CONSUMER, group: GROUP };
       client.open('Telemetry', { settings: { ...beat, subscription } });
@@ -60,14 +62,14 @@ describe('C++', () => {
     }));
 
   test('the delivery attempt of a delayed message, which holds a part of its time, is ignored', () =>
-    ProxiedCluster.run({}, async (cluster, client) => {
+    withProxiedCluster({}, async (cluster, client) => {
       const deliveryTimestamp = cluster.runtime.clock.wallMs() + 3000;
       await send(client, message('a', { deliveryTimestamp, deliveryAttempt: 1_234_567_890 }));
       expect(deliveries(await receive(client))).toEqual(['a#1']);
     }));
 
   test('a body in zlib that is labelled gzip arrives plain, with its MD5 in capitals', () =>
-    ProxiedCluster.run({}, async (_, client) => {
+    withProxiedCluster({}, async (_, client) => {
       const body = Buffer.alloc(10_000, 'x');
       const labelled = message('a', { bodyEncoding: ENCODING.GZIP });
       await send(client, { ...labelled, body: deflateSync(body) });
@@ -80,7 +82,7 @@ describe('C++', () => {
 
 describe('C#', () => {
   test('a route has no unspecified type or permission, for which the library throws', () =>
-    ProxiedCluster.run({}, async (cluster, client) => {
+    withProxiedCluster({}, async (cluster, client) => {
       await cluster.putTopic('untyped', 'UNSPECIFIED');
       for (const topic of [TOPIC, { name: 'untyped' }]) {
         const { messageQueues } = await client.call('QueryRoute', { topic, endpoints: ENDPOINTS });
@@ -94,7 +96,7 @@ describe('C#', () => {
 
   test('a producer gets an exponential back-off with both times, even if they are 0', () => {
     const proxySettings = ['Initial', 'Max'].map((it) => `grpcClientProducerBackoff${it}Millis=0`);
-    return ProxiedCluster.run({ proxySettings }, async (cluster, client) => {
+    return withProxiedCluster({ proxySettings }, async (cluster, client) => {
       const { responses } = client.open('Telemetry', { settings: PRODUCER });
       await cluster.sleep(500);
       const backoff = responses[0]?.settings?.backoffPolicy.exponentialBackoff;
@@ -103,7 +105,7 @@ describe('C#', () => {
   });
 
   test('each message has a time of birth that a DateTime can hold', () =>
-    ProxiedCluster.run({}, async (cluster, client) => {
+    withProxiedCluster({}, async (cluster, client) => {
       const producer = new RemotingProgram(cluster, 479);
       for (const g of [0, '1800000000000000000']) await producer.send('orders', 'a', {}, { g });
       const times = (await receive(client)).map((one) => one.systemProperties.bornTimestamp);
@@ -113,7 +115,7 @@ describe('C#', () => {
     }));
 
   test('a telemetry stream with the longest timeout stays open for checks of transactions', () =>
-    ProxiedCluster.run({}, async (cluster, client) => {
+    withProxiedCluster({}, async (cluster, client) => {
       client.metadata = { 'grpc-timeout': '99999999S' };
       const { responses } = client.open('Telemetry', { settings: PRODUCER });
       client.metadata = {};
@@ -125,7 +127,7 @@ describe('C#', () => {
     }));
 
   test('a push consumer works without a telemetry stream, which it never opens again', () =>
-    ProxiedCluster.run({}, async (_, client) => {
+    withProxiedCluster({}, async (_, client) => {
       const beat = { clientType: CLIENT_TYPE.PUSH_CONSUMER, group: GROUP };
       expect(codeOf(await client.call('Heartbeat', beat))).toBe('OK');
       await send(client, message('a'));

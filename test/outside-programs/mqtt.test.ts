@@ -1,7 +1,8 @@
 /** What RocketMQ's MQTT server asks for. It keeps each MQTT topic and filter in a light queue. */
 import { expect, test } from 'vitest';
 import { responseCodes } from '../../protocol/mod.ts';
-import { ProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
+import type { ProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
+import { withProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
 import { bodiesOf, messagesOf, RemotingProgram } from './remoting-program.ts';
 
 const LIBRARY_5_1_3 = 439;
@@ -13,7 +14,7 @@ const ALL = '%LMQ%orders%#%';
 
 function withServer(body: (server: RemotingProgram, cluster: ProxiedCluster) => Promise<void>) {
   const brokerSettings = ['enableLmq=true', 'autoCreateSubscriptionGroup=false'];
-  return ProxiedCluster.run({ brokerSettings }, (cluster) =>
+  return withProxiedCluster({ brokerSettings }, (cluster) =>
     body(new RemotingProgram(cluster, LIBRARY_5_1_3), cluster),
   );
 }

@@ -29,7 +29,7 @@ export class RemotingProgram {
   }
 
   askNameServer(name: keyof typeof nameServerRequests, fields: Fields = {}): Promise<Command> {
-    return this.#call('names:9876', nameServerRequests[name].code, fields, '');
+    return this.#call('names0:9876', nameServerRequests[name].code, fields, '');
   }
 
   ask(name: BrokerRequest, fields: Fields, body: Buffer | string = ''): Promise<Command> {

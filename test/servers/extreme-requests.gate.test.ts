@@ -2,6 +2,7 @@
  * Whole servers under requests with extreme values. The simulation fails at any exception, also at a
  * contained one. What the requests have stored must survive its delivery, a new master and a restart.
  */
+
 import { expect, test } from 'vitest';
 import { brokerSchema } from '../../broker/mod.ts';
 import { brokerRequests, type Command, parseOffsetMessageId } from '../../protocol/mod.ts';
@@ -10,7 +11,9 @@ import type { Outgoing } from '../../remoting/mod.ts';
 import { NetworkError } from '../../runtime/mod.ts';
 import { Prng } from '../../simulation/mod.ts';
 import { seeds } from '../../simulation/seeds.ts';
-import { ADMIN, ClosedCluster, SERVERS } from '../fakes/closed-cluster.ts';
+import { ADMIN, SERVERS } from '../cluster/spec.ts';
+import type { ClosedCluster } from '../fakes/closed-cluster.ts';
+import { withClosedCluster } from '../fakes/closed-cluster.ts';
 import { metricsPageOf } from '../fakes/metrics-page.ts';
 import { byForm } from '../form.ts';
 import { grpcTemplate, httpTemplate, isForTeams, ownRequest } from '../teams/requests.ts';
@@ -130,7 +133,7 @@ class Run {
     for (const host of cluster.brokerHosts) host.wallClock.offsetMs += WAIT_MS;
     for (const host of cluster.brokerHosts) {
       await cluster.sleep(15_000);
-      for (const { registry } of cluster.brokers.values()) metricsPageOf(registry);
+      for (const { registry } of cluster.brokers) metricsPageOf(registry);
       host.kill();
       await cluster.sleep(3000);
       host.restart();
@@ -165,7 +168,7 @@ function follow({ own }: Application, { fields }: Command): void {
 test.each(seeds({ quick: 1, gate: 1, search: 30 }))(
   'every request is answered, and none causes an exception: seed %i',
   (seed) =>
-    ClosedCluster.run(OPTIONS, async (cluster) => {
+    withClosedCluster(OPTIONS, async (cluster) => {
       const run = new Run(cluster, seed);
       const applications = await run.startApplications();
       const sends = OF_APPLICATIONS.filter(({ name }) => name.startsWith('SEND_'));
@@ -191,7 +194,7 @@ test.each(seeds({ quick: 1, gate: 1, search: 30 }))(
 test.each(seeds({ quick: 1, gate: 1, search: 30 }))(
   'no setting that a broker accepts causes an exception: seed %i',
   (seed) =>
-    ClosedCluster.run(OPTIONS, async (cluster) => {
+    withClosedCluster(OPTIONS, async (cluster) => {
       const run = new Run(cluster, seed);
       const applications = await run.startApplications();
       const live = Object.entries(brokerSchema.options).filter(([, option]) => option.live);
@@ -213,7 +216,7 @@ test.each(seeds({ quick: 1, gate: 1, search: 30 }))(
 );
 
 test('a timeout that is shorter than the interval of heartbeats leaves the master in place', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     const { master } = cluster;
     const { code } = brokerRequests.UPDATE_BROKER_CONFIG;
     const body = Buffer.from('controllerHeartBeatTimeoutMills=1');

@@ -2,8 +2,11 @@
  * Each list of each body with many items, alone and beside each text made long. A server that copies
  * the text for each item would need their product: in its log, or in its answers to tools.
  */
+
 import { expect, test } from 'vitest';
-import { ADMIN, ClosedCluster, SERVERS } from '../fakes/closed-cluster.ts';
+import { ADMIN, SERVERS } from '../cluster/spec.ts';
+import type { ClosedCluster } from '../fakes/closed-cluster.ts';
+import { withClosedCluster } from '../fakes/closed-cluster.ts';
 import { isAtLeast } from '../form.ts';
 import { Application, BROKER_SETTINGS } from '../teams/team.ts';
 import { repeatItems } from './extremes.ts';
@@ -65,11 +68,11 @@ async function connect(cluster: ClosedCluster, name: string) {
 }
 
 test('what a request causes is not much larger than the request', () =>
-  ClosedCluster.run({ brokers: BROKER_SETTINGS }, async (cluster) => {
+  withClosedCluster({ brokers: BROKER_SETTINGS }, async (cluster) => {
     const [plain, lite] = [await connect(cluster, ''), await connect(cluster, 'LITE')];
     const measure = async (): Promise<number> => {
       const answers = await Promise.all(READS.map((served) => plain.ask(served)));
-      const logBytes = cluster.brokers.get(cluster.masterHost)?.store.appendedEnd ?? 0;
+      const logBytes: number = cluster.masterBroker.store.appendedEnd;
       return answers.reduce((sum, { body }) => sum + body.length, logBytes);
     };
     const growths = new Map<string, number>();
@@ -90,7 +93,7 @@ test('what a request causes is not much larger than the request', () =>
 
 test('a list with more items than a call has room for is served or refused', async () => {
   const cases: [Served, string][] = [];
-  await ClosedCluster.run({ brokers: BROKER_SETTINGS }, async (cluster) => {
+  await withClosedCluster({ brokers: BROKER_SETTINGS }, async (cluster) => {
     const [plain, lite] = [await connect(cluster, ''), await connect(cluster, 'LITE')];
     for (const served of REQUESTS) {
       cases.push([served, (served.name.includes('LITE') ? lite : plain).bodyOf(served)]);
@@ -103,7 +106,7 @@ test('a list with more items than a call has room for is served or refused', asy
       const long =
         body.slice(0, start) + repeatItems(body.slice(start, end), ARGUMENTS) + body.slice(end);
       // A low limit, so that the servers do not spend minutes on what they have accepted.
-      await ClosedCluster.run(
+      await withClosedCluster(
         { brokers: [...BROKER_SETTINGS, 'topicsMax=1000'] },
         async (cluster) => {
           const { ask } = await connect(cluster, served.name);

@@ -14,7 +14,9 @@ import { INTERNAL_ERROR, ServerConnection } from '../../remoting/mod.ts';
 import { FatalError, InternalErrors } from '../../runtime/mod.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { readTree, root } from '../../tools/tree.ts';
-import { ADMIN, ClosedCluster, SERVERS } from '../fakes/closed-cluster.ts';
+import { ADMIN, SERVERS } from '../cluster/spec.ts';
+import type { ClosedCluster } from '../fakes/closed-cluster.ts';
+import { withClosedCluster } from '../fakes/closed-cluster.ts';
 import { metricsPageOf } from '../fakes/metrics-page.ts';
 import { PLANTED, plantBug, replaceMethod } from '../fakes/planted-bug.ts';
 import { isAtLeast } from '../form.ts';
@@ -66,7 +68,7 @@ class Trial {
     for (const [name, owner, method] of await listMethods()) {
       stack.use(plantBug(owner, method as never, () => this.#isInRequest && this.#hits(name)));
     }
-    const { hosts } = this.#cluster;
+    const hosts = this.#cluster.servers.map(({ host }) => host);
     stack.use(
       replaceMethod(ServerConnection.prototype, 'onFrame' as never, (run, { local, remote }) => {
         const isOfClient = !hosts.some(({ address }) => address === remote.host);
@@ -166,8 +168,8 @@ async function listMethods(): Promise<[name: string, owner: object, method: stri
   );
 }
 
-function allowPlantedBugs({ hosts }: ClosedCluster): void {
-  for (const host of hosts) {
+function allowPlantedBugs({ servers }: ClosedCluster): void {
+  for (const { host } of servers) {
     const fail = host.onContained;
     host.onContained = (error) => (String(error).includes(PLANTED) ? undefined : fail(error));
   }
@@ -184,7 +186,7 @@ function featureOf(name: string): string {
 }
 
 test('an exception fails its request, and ends the server only in a change of state', () =>
-  ClosedCluster.run({ brokers: BROKER_SETTINGS, controllerCount: 3 }, async (cluster) => {
+  withClosedCluster({ brokers: BROKER_SETTINGS, controllerCount: 3 }, async (cluster) => {
     await cluster.addContainer();
     await cluster.addDledgerGroup();
     const trial = new Trial(cluster);
@@ -211,7 +213,7 @@ test('an exception fails its request, and ends the server only in a change of st
   }));
 
 test('an exception fails only its gRPC call', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     allowPlantedBugs(cluster);
     const client = await cluster.grpcClient(ADMIN);
     for (const name of Object.keys(calls) as CallName[]) {
@@ -228,7 +230,7 @@ test('an exception fails only its gRPC call', () =>
   }));
 
 test('an exception in an HTTP operation fails only that request', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     allowPlantedBugs(cluster);
     const client = await cluster.httpClient(ADMIN);
     for (const [name, row] of Object.entries(operations)) {
@@ -241,7 +243,7 @@ test('an exception in an HTTP operation fails only that request', () =>
 test.each(['PULL_MESSAGE', 'POP_MESSAGE'] as const)(
   'an exception fails a %s that has waited, and is counted',
   (name) =>
-    ClosedCluster.run({ brokers: BROKER_SETTINGS }, async (cluster) => {
+    withClosedCluster({ brokers: BROKER_SETTINGS }, async (cluster) => {
       allowPlantedBugs(cluster);
       const application = await new Application(cluster, ADMIN, 'plain').start();
       const bornTime = cluster.plain.clock.wallMs();
@@ -254,8 +256,7 @@ test.each(['PULL_MESSAGE', 'POP_MESSAGE'] as const)(
       };
       const waiting = application.ask(name, { header });
       await cluster.sleep(500);
-      const master = cluster.brokers.get(cluster.masterHost);
-      if (master === undefined) throw new Error('There is no master');
+      const master = cluster.masterBroker;
       using _bug = plantBug(master.store, 'read');
       await application.require('SEND_MESSAGE');
       expect(await waiting).toMatchObject(INTERNAL_ERROR);
@@ -264,7 +265,7 @@ test.each(['PULL_MESSAGE', 'POP_MESSAGE'] as const)(
 );
 
 test('an exception after the last wait of a request ends no server', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  withClosedCluster({}, async (cluster) => {
     allowPlantedBugs(cluster);
     const application = new Application(cluster, ADMIN, 'plain');
     const client = await cluster.grpcClient(ADMIN);

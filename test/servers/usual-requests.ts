@@ -1,4 +1,5 @@
 /** A well-formed request for each row of the tables of requests, and the servers that take it. */
+
 import {
   brokerRequests,
   containerRequests,
@@ -8,8 +9,9 @@ import {
   type RequestRow,
 } from '../../protocol/mod.ts';
 import type { Outgoing } from '../../remoting/mod.ts';
+import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
 import { bodySamples } from '../fakes/body-samples.ts';
-import { type ClosedCluster, NAME_SERVER } from '../fakes/closed-cluster.ts';
+import { type ClosedCluster } from '../fakes/closed-cluster.ts';
 import { BODIES, type Decisions, FIELDS } from '../teams/places.ts';
 import { encodeRemoting, isForTeams, ownRequest, remotingTemplate } from '../teams/requests.ts';
 import type { Application } from '../teams/team.ts';
@@ -73,14 +75,14 @@ export function addressOf(
   leader: string,
 ): string {
   if (server === 'broker') return cluster.master;
-  const others = { proxy: 'proxy:8080', nameserver: NAME_SERVER, container: 'container:10811' };
+  const others = { proxy: 'proxy0:8080', nameserver: NAME_SERVER, container: 'container:10811' };
   return { ...others, controller: leader, dledger: 'n0:40911' }[server];
 }
 
 /** The address of the controller that takes changes. */
 export async function findLeader(cluster: ClosedCluster): Promise<string> {
   const { code } = controllerRequests.CONTROLLER_GET_METADATA_INFO;
-  const { fields } = await cluster.call(undefined, { code }, 'controller:9878');
+  const { fields } = await cluster.call(undefined, { code }, 'controller0:9878');
   return fields['controllerLeaderAddress'] ?? '';
 }
 

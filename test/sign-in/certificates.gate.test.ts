@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { Producer } from '../../client/mod.ts';
 import { makeCertificate } from '../../runtime/mod.ts';
+import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
 import { serverCertificate, serverKey } from '../fakes/certificates.ts';
-import { NAME_SERVER } from '../fakes/closed-cluster.ts';
 import { CERTIFICATES, WAYS, World } from './world.ts';
 
 const END_MS = Date.UTC(2100, 0);
@@ -46,10 +46,10 @@ test('a certificate that is not verified signs nobody in', () =>
 
 test('clients move to their next certificate in time, and access ends with the old one', () =>
   World.run(CERTIFICATES, [], async (it) => {
-    const { hosts, plain, simulation } = it.cluster;
+    const { plain, servers, simulation } = it.cluster;
     await it.addUser('shop', SHOP);
     const leave = (leftMs: number): void => {
-      for (const host of hosts) host.wallClock.offsetMs = END_MS - leftMs - it.nowMs;
+      for (const { host } of servers) host.wallClock.offsetMs = END_MS - leftMs - it.nowMs;
     };
     leave(122_000);
     let pair = it.certificate('shop', END_MS);

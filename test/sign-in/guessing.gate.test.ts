@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { ADMIN, NAME_SERVER } from '../fakes/closed-cluster.ts';
+import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
+import { ADMIN } from '../cluster/spec.ts';
 import { TOKENS, WAYS, World } from './world.ts';
 
 const SECONDS = 6;

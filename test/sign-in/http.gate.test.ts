@@ -1,10 +1,11 @@
 /** What only HTTP has. The other tests of this folder have it as one of their ways. */
+
 import { expect, test } from 'vitest';
 import { ApiClient, signInHeaders } from '../../simulation/clients/api-client.ts';
-import { ADMIN } from '../fakes/closed-cluster.ts';
+import { ADMIN } from '../cluster/spec.ts';
 import { CERTIFICATES, TOKENS, World } from './world.ts';
 
-const PROXY = { host: 'proxy', port: 8081 };
+const PROXY = { host: 'proxy0', port: 8081 };
 const HI = { body: 'hi' };
 
 test('a password counts only with TLS, and without it a right one gets the same answer as a wrong one', () =>

@@ -4,7 +4,8 @@ import { Consumer, Producer } from '../../client/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
 import { RemotingClient, ServerConnection } from '../../remoting/mod.ts';
 import { codeOf, RECEIVE } from '../../simulation/clusters/proxied-cluster.ts';
-import { ADMIN, NAME_SERVER, SERVERS } from '../fakes/closed-cluster.ts';
+import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
+import { ADMIN, SERVERS } from '../cluster/spec.ts';
 import { metadataOf, TOKENS, WAYS, World } from './world.ts';
 
 const SHOP = { hasPassword: false, tokenSubject: 'corp:shop' };
@@ -215,7 +216,7 @@ test('an old gRPC signature is refused, but a stream outlives its signature', ()
     const client = await it.grpc(ADMIN);
     const stream = client.open('Telemetry', SETTINGS);
     await it.cluster.sleep(100);
-    for (const host of it.cluster.hosts) host.wallClock.offsetMs = 13 * 3_600_000;
+    for (const { host } of it.cluster.servers) host.wallClock.offsetMs = 13 * 3_600_000;
     stream.write(SETTINGS);
     const { status } = await client.call('Heartbeat', { clientType: 1 });
     expect(status.message).toContain('the signature is old');

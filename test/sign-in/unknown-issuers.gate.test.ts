@@ -1,12 +1,13 @@
 import { expect, test } from 'vitest';
 import { create, update } from '../../cli/admin/users/users.ts';
-import { ADMIN, NAME_SERVER } from '../fakes/closed-cluster.ts';
+import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
+import { ADMIN } from '../cluster/spec.ts';
 import { FakeInvocation } from '../fakes/invocation.ts';
 import { TOKENS, World } from './world.ts';
 
 test('each command that sets a token subject warns of the groups that lack its issuer', () =>
   World.run([], TOKENS, async ({ cluster }) => {
-    await cluster.addGroup('other');
+    await cluster.startGroup('other');
     const unset = 'Warning: other cannot check its tokens: tokenIssuersPath is not set';
     const unknown =
       'Warning: group cannot check its tokens: there is no issuer "system" (known: corp)';

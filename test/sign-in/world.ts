@@ -1,4 +1,5 @@
 /** A simulated cluster that trusts an issuer of tokens and a certificate authority. */
+
 import { createHmac, KeyObject, verify } from 'node:crypto';
 import { vi } from 'vitest';
 import type { UserInfo } from '../../protocol/bodies/mod.ts';
@@ -8,8 +9,10 @@ import { type KeyPair, makeCertificate, type Runtime } from '../../runtime/mod.t
 import { ApiClient, signInHeaders } from '../../simulation/clients/api-client.ts';
 import { GrpcClient } from '../../simulation/clients/grpc-client.ts';
 import { codeOf, message, send } from '../../simulation/clusters/proxied-cluster.ts';
+import { ADMIN } from '../cluster/spec.ts';
 import { authority } from '../fakes/certificates.ts';
-import { ADMIN, ClosedCluster, ENFORCED_TLS } from '../fakes/closed-cluster.ts';
+import type { ClosedCluster } from '../fakes/closed-cluster.ts';
+import { ENFORCED_TLS, withClosedCluster } from '../fakes/closed-cluster.ts';
 import { FakeIssuer } from './issuer.ts';
 
 export const WAYS = ['master', 'slave', 'proxy', 'gRPC', 'HTTP'] as const;
@@ -68,7 +71,7 @@ export class World {
       '/issuers.json': () => JSON.stringify([issuer.entry('corp')]),
       '/ca.pem': () => authority + ofClients.cert,
     };
-    await ClosedCluster.run(
+    await withClosedCluster(
       { all, brokers: ofTokens, proxy: ofTokens, mounted },
       async (cluster) => {
         await cluster.send(ADMIN, 'orders');
@@ -118,7 +121,7 @@ export class World {
   addressOf(way: Way): string {
     const { brokerHosts, master, masterHost } = this.cluster;
     if (way === 'slave') return `${brokerHosts.find((one) => one !== masterHost)?.name}:10921`;
-    return way === 'master' ? master : 'proxy:8080';
+    return way === 'master' ? master : 'proxy0:8080';
   }
 
   /** The result sends on one connection, with what `who` has at that time. */
@@ -151,7 +154,7 @@ export class World {
   async grpc(who: Credentials, runtime = this.cluster.plain): Promise<GrpcClient> {
     const client = await GrpcClient.connect(
       runtime,
-      { host: 'proxy', port: 8081 },
+      { host: 'proxy0', port: 8081 },
       `c${this.#clientCount++}`,
     );
     client.metadata = metadataOf(who, this.nowMs);
@@ -159,7 +162,7 @@ export class World {
   }
 
   async #connectHttp(who: Credentials, runtime: Runtime) {
-    const client = await ApiClient.connect(runtime, { host: 'proxy', port: 8081 });
+    const client = await ApiClient.connect(runtime, { host: 'proxy0', port: 8081 });
     return async () => {
       const response = await client.call('send', { headers: signInHeaders(who), body: 'x' });
       const said = response.status === 200 ? 'OK' : `${response.status} ${String(response.body)}`;

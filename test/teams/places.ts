@@ -244,7 +244,7 @@ export const GRPC_FIELDS: Decisions = {
   'broker.name': BROKER,
   'filterExpression.expression': '*',
   'expression.expression': '*',
-  host: 'proxy',
+  host: 'proxy0',
   port: 8081,
   scheme: 3,
   clientType: 3,

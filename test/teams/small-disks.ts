@@ -1,7 +1,9 @@
 /** A greedy and a quiet tenant on small disks, and the ways to fill them. */
-import type { Broker } from '../../broker/mod.ts';
+
 import { type Command, parseOffsetMessageId } from '../../protocol/mod.ts';
-import { ADMIN, ClosedCluster } from '../fakes/closed-cluster.ts';
+import { ADMIN } from '../cluster/spec.ts';
+import type { ClosedCluster } from '../fakes/closed-cluster.ts';
+import { withClosedCluster } from '../fakes/closed-cluster.ts';
 import { type Changes, countAccepted, LimitedTenant } from './limited-tenant.ts';
 import { BROKER_SETTINGS } from './team.ts';
 
@@ -36,7 +38,7 @@ export class World {
 
   static run(more: string[], body: (world: World) => Promise<void>): Promise<void> {
     const options = { diskBytes: DISK_BYTES, brokers: [...SETTINGS, ...more] };
-    return ClosedCluster.run(options, async (cluster) => {
+    return withClosedCluster(options, async (cluster) => {
       const world = new World(cluster);
       await world.greedy.create();
       await (await world.quiet.create()).send();
@@ -54,7 +56,7 @@ export class World {
   }
 
   get store() {
-    return (this.cluster.brokers.get(this.cluster.masterHost) as Broker).store;
+    return this.cluster.masterBroker.store;
   }
 
   countIn(topic: string): number {

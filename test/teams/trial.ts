@@ -1,4 +1,5 @@
 /** Team alpha names what team bravo has, in every place of every request. Collects what goes wrong. */
+
 import * as admin from '../../admin/mod.ts';
 import {
   brokerRequests,
@@ -11,7 +12,9 @@ import {
 import { type CallName, calls, codeName, type OperationName, operations } from '../../proxy/mod.ts';
 import type { ApiRequest } from '../../simulation/clients/api-client.ts';
 import type { GrpcClient } from '../../simulation/clients/grpc-client.ts';
-import { ADMIN, type ClosedCluster, NAME_SERVER, SERVERS } from '../fakes/closed-cluster.ts';
+import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
+import { ADMIN, SERVERS } from '../cluster/spec.ts';
+import { type ClosedCluster } from '../fakes/closed-cluster.ts';
 import type { Decisions } from './places.ts';
 import {
   grpcTemplate,
@@ -137,7 +140,7 @@ export class Trial {
   ): Promise<void> {
     const addresses = {
       broker: this.#cluster.master,
-      proxy: 'proxy:8080',
+      proxy: 'proxy0:8080',
       nameserver: NAME_SERVER,
     };
     const variants = variantsOf(remotingTemplate(name, row), alpha.own, bravo.own, triesAll);

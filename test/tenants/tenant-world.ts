@@ -8,7 +8,9 @@ import {
   type Reconciler,
   resources,
 } from '../../operator/kube/mod.ts';
-import { ADMIN, ClosedCluster, SERVERS } from '../fakes/closed-cluster.ts';
+import { ADMIN, SERVERS } from '../cluster/spec.ts';
+import type { ClosedCluster } from '../fakes/closed-cluster.ts';
+import { withClosedCluster } from '../fakes/closed-cluster.ts';
 import { KubeContext } from '../fakes/operator/kube-context.ts';
 import { type TeamKind, type TeamObject, teamObject } from './team-objects.ts';
 
@@ -45,7 +47,7 @@ export class TenantWorld {
   }
 
   static run(reconcilers: Reconcilers, body: (world: TenantWorld) => Promise<void>): Promise<void> {
-    return ClosedCluster.run({ brokers: BROKERS }, (cluster) =>
+    return withClosedCluster({ brokers: BROKERS }, (cluster) =>
       body(new TenantWorld(cluster, reconcilers)),
     );
   }
@@ -70,7 +72,7 @@ export class TenantWorld {
   }
 
   async startGroup(name: string, ...settings: string[]): Promise<void> {
-    await this.cluster.addGroup(name, [...BROKERS, `brokerName=${name}`, ...settings]);
+    await this.cluster.startGroup(name, [...BROKERS, `brokerName=${name}`, ...settings]);
   }
 
   serve(name: string, podIP = name): void {

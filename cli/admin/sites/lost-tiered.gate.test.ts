@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { expect, test } from 'vitest';
 import { kvTable } from '../../../protocol/bodies/mod.ts';
 import { STORE } from '../../../simulation/clusters/servers.ts';
-import { SitePair } from '../../../test/fakes/site-pair.ts';
+import type { SitePair } from '../../../test/fakes/site-pair.ts';
+import { startSites } from '../../../test/fakes/site-pair.ts';
 import { fill, readNames, TIERED_SITE, waitUntilTiered } from '../../../test/fakes/tiered-sites.ts';
 import { idOf, keyLine } from '../../../test/stores/keys.ts';
 import type { Invocation } from '../invocation.ts';
@@ -18,7 +19,7 @@ type Steps = Partial<Record<'first' | 'alone' | 'last', (pair: SitePair) => unkn
 
 /** The east has tiered `COUNT` messages alone, and the west is promoted. They have not met yet. */
 async function split(steps: Steps = {}) {
-  const pair = await SitePair.start({ east: TIERED_SITE, west: TIERED_SITE });
+  const pair = await startSites({ east: TIERED_SITE, west: TIERED_SITE });
   const { simulation } = pair;
   await steps.first?.(pair);
   await simulation.settle(pair.clientOf('east-a').createTopic('prices', COMPACTED));
@@ -37,7 +38,7 @@ async function split(steps: Steps = {}) {
     const printed: string[] = [];
     const print = (text: string): void => void printed.push(text);
     const output = { wait() {}, stopWaiting() {}, note: print, print, form: 'table' };
-    const it = { runtime: pair.runtime, nameServers: ['east-names:9876'], ...output };
+    const it = { runtime: pair.runtime, nameServers: ['names0:9876'], ...output };
     const done = command(it as unknown as Invocation, () => Promise.resolve());
     await simulation.settle(done.catch((error) => print(String(error))));
     return printed.join('\n');
@@ -46,8 +47,8 @@ async function split(steps: Steps = {}) {
     heal();
     return simulation.run(ms);
   };
-  const east = pair.hosts.get('east-a') ?? assert.fail();
-  const count = () => pair.brokers.get('east-a')?.site?.lost.messageCount;
+  const east = pair.server('east-a').host;
+  const count = () => pair.server('east-a').running.broker?.site?.lost.messageCount;
   return { pair, simulation, run, meet, east, count, copied, alone, objects };
 }
 
@@ -101,7 +102,7 @@ test(
     const { alone, count, meet, objects, pair, run, simulation } = await split();
     pair.bucket.refuses = () => true;
     await meet();
-    expect(pair.brokers.get('east-a')?.replication.follower.link).toBeDefined();
+    expect(pair.server('east-a').running.broker?.replication.follower.link).toBeDefined();
     expect(await run(showLost)).toContain('files that are not counted yet');
     expect(await run(resendLost)).toContain('Cannot read lost messages now');
     pair.bucket.refuses = () => false;
@@ -123,7 +124,7 @@ test.each(['a copy', 'no room for a copy'])(
   'values of compacted topics that had left the log are resent too, with %s',
   async (room) => {
     const { count, east, meet, pair, run } = await split({ alone: putPrice });
-    const { runtime } = pair.brokers.get('east-a')?.replication ?? assert.fail();
+    const { runtime } = pair.server('east-a').running.broker?.replication ?? assert.fail();
     if (room !== 'a copy') runtime.disk.space = () => ({ totalBytes: 1e7, freeBytes: 1e6 });
     await meet();
     expect([count(), east.filesIn(FOLDER).length > 0]).toEqual([COUNT + 1, room === 'a copy']);
@@ -158,7 +159,7 @@ test(
     await fill(pair, 'west-a', 'promoted', 200);
     await waitUntilTiered(pair, 'west-a');
     // As on a broker that has got an empty disk since the promotion.
-    const { epochs } = pair.brokers.get('west-a')?.replication ?? assert.fail();
+    const { epochs } = pair.server('west-a').running.broker?.replication ?? assert.fail();
     epochs.all = epochs.all.slice(-1);
     east.restart();
     await meet();

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { expect, test } from 'vitest';
 import { STORE } from '../../../simulation/clusters/servers.ts';
-import { SitePair } from '../../../test/fakes/site-pair.ts';
+import { type PairOptions, startSites } from '../../../test/fakes/site-pair.ts';
 import type { Invocation } from '../invocation.ts';
 import { discardLost, listLostMessages, resendLost, showLost } from './lost.ts';
 import { showSite } from './sites.ts';
@@ -10,8 +10,8 @@ const FOLDER = `${STORE}/gantry-lost`;
 const COUNT = 20;
 
 /** The west is promoted, and lacks three log files of the east. They do not reach each other yet. */
-async function split(options: Parameters<typeof SitePair.start>[0] = {}) {
-  const pair = await SitePair.start(options);
+async function split(options: PairOptions = {}) {
+  const pair = await startSites(options);
   const { simulation } = pair;
   await pair.send('east-a');
   await simulation.run(300);
@@ -22,7 +22,7 @@ async function split(options: Parameters<typeof SitePair.start>[0] = {}) {
     const printed: string[] = [];
     const print = (text: string): void => void printed.push(text);
     const output = { wait() {}, stopWaiting() {}, note: print, print, form: 'table' };
-    const it = { runtime: pair.runtime, nameServers: ['east-names:9876'], ...output };
+    const it = { runtime: pair.runtime, nameServers: ['names0:9876'], ...output };
     const consent = () => (agrees ? Promise.resolve() : Promise.reject(new Error('no')));
     const done = command(it as unknown as Invocation, consent);
     await simulation.settle(done.catch((error) => print(String(error))));
@@ -32,7 +32,7 @@ async function split(options: Parameters<typeof SitePair.start>[0] = {}) {
     heal();
     return simulation.run(4000, until);
   };
-  return { pair, simulation, run, meet, east: pair.hosts.get('east-a') ?? assert.fail() };
+  return { pair, simulation, run, meet, east: pair.server('east-a').host };
 }
 
 test('messages for a topic that the primary lacks stay, and a second resend sends only them', async () => {
@@ -55,7 +55,7 @@ test('a broker counts, lists and resends its lost messages after the other site 
   const { meet, pair, run, simulation } = await split();
   await meet();
   await pair.switchTo('east');
-  pair.hosts.get('west-a')?.kill();
+  pair.server('west-a').kill();
   pair.startBroker('east', 'a', ['siteName=', 'otherSiteAddr=']);
   await simulation.run(5000);
   expect(await run(showSite)).toMatch(/no second site[^]*keeps 20 lost messages/);
@@ -80,7 +80,7 @@ test('power cuts at each step of the copy lose nothing', async () => {
 
 test('without room for a copy, the log keeps the messages until they are resent', async () => {
   const { east, meet, pair, run, simulation } = await split();
-  const { runtime, store } = pair.brokers.get('east-a')?.replication ?? assert.fail();
+  const { runtime, store } = pair.server('east-a').running.broker?.replication ?? assert.fail();
   runtime.disk.space = () => ({ totalBytes: 10_000_000, freeBytes: 1_200_000 });
   await meet();
   store.retention.removeBefore(store.writtenEnd, true);

@@ -1,19 +1,20 @@
 import { expect, test } from 'vitest';
 import { sleep } from '../../../runtime/mod.ts';
-import { SitePair } from '../../../test/fakes/site-pair.ts';
+import { type Site } from '../../../test/cluster/spec.ts';
+import { type PairOptions, startSites } from '../../../test/fakes/site-pair.ts';
 import { fill, TIERED_SITE, waitUntilTiered } from '../../../test/fakes/tiered-sites.ts';
 import { idOf, keyLine } from '../../../test/stores/keys.ts';
 import { doctor } from '../doctor.ts';
 import type { Invocation } from '../invocation.ts';
 import { drill, promote, showSite, switchOver } from './sites.ts';
 
-async function twoGroups(options: Parameters<typeof SitePair.start>[0] = {}) {
-  const pair = await SitePair.start({ groups: ['a', 'b'], ...options });
-  const run = async (command: (it: Invocation) => Promise<void>, ...sites: string[]) => {
+async function twoGroups(options: PairOptions = {}) {
+  const pair = await startSites({ groups: ['a', 'b'], ...options });
+  const run = async (command: (it: Invocation) => Promise<void>, ...sites: Site[]) => {
     const printed: string[] = [];
     const print = (text: string): void => void printed.push(text);
     const output = { wait() {}, stopWaiting() {}, note: print, print, form: 'table' };
-    const nameServers = sites.map((site) => `${site}-names:9876`);
+    const nameServers = sites.map((site) => pair.nameServerOf(site));
     const invocation = { runtime: pair.runtime, nameServers, ...output } as unknown as Invocation;
     await pair.simulation.settle(command(invocation).catch((error) => print(String(error))));
     return printed.join('\n');
@@ -46,7 +47,7 @@ test('a promotion shows the loss and needs consent, also after the standby has r
   const { pair, run } = await twoGroups();
   await pair.send('east-a');
   await pair.simulation.run(500);
-  for (const name of ['east-a', 'east-b']) pair.hosts.get(name)?.kill();
+  for (const name of ['east-a', 'east-b']) pair.server(name).kill();
   pair.startBroker('west', 'a');
   await pair.simulation.run(5000);
   const refused = await run((it) => promote(it, () => Promise.reject(new Error('no'))), 'west');
@@ -59,13 +60,13 @@ test('a promotion shows the loss and needs consent, also after the standby has r
 
 test('a group that the standby lacks is left out of nothing, even after the primary is gone', async () => {
   const { pair, run } = await twoGroups();
-  pair.hosts.get('west-b')?.kill();
+  pair.server('west-b').kill();
   await pair.simulation.run(2000);
   expect(await run(drill, 'west')).toContain('The standby is not ready in b');
   expect(await run(switchOver, 'west')).toContain('Cannot switch over: b: the other site has');
-  pair.hosts.get('east-b')?.kill();
+  pair.server('east-b').kill();
   await pair.simulation.run(3000);
-  pair.hosts.get('east-a')?.kill();
+  pair.server('east-a').kill();
   pair.startBroker('west', 'a');
   await pair.simulation.run(3000);
   const printed = await run((it) => promote(it, () => Promise.resolve()), 'west');
@@ -82,7 +83,7 @@ test('a drill names the settings, keys, controllers and name servers that the st
   expect(await run(switchOver, 'west')).toContain('the standby lacks the encryption key');
   const preview = await run((it) => promote(it, () => Promise.reject(new Error('no'))), 'west');
   expect(preview).toContain('this site lacks the encryption key');
-  for (const name of ['west0', 'west-names']) pair.hosts.get(name)?.kill();
+  for (const name of ['west-controller0', 'west-names0']) pair.server(name).kill();
   await pair.simulation.run(6000);
   expect(await run(drill, 'east')).toMatch(/no leader of its controllers.*no name server/);
 });
@@ -135,12 +136,12 @@ test('the drill fails for a standby that cannot reach its bucket, also before th
 
 test('an approval does not cover a standby that has lost its log since the preview', async () => {
   const { pair, run } = await twoGroups({ groups: ['a'] });
-  pair.hosts.get('east-a')?.kill();
+  pair.server('east-a').kill();
   const loseDisks = (): Promise<void> => {
-    for (const host of ['west0', 'west-a'].map((name) => pair.hosts.get(name))) {
-      host?.kill();
-      host?.replaceDisk();
-      host?.restart();
+    for (const host of ['west-controller0', 'west-a'].map((name) => pair.server(name).host)) {
+      host.kill();
+      host.replaceDisk();
+      host.restart();
     }
     return sleep(pair.runtime.clock, 5000);
   };
@@ -150,7 +151,7 @@ test('an approval does not cover a standby that has lost its log since the previ
 
 test('the doctor says at both sites how current the standby is, and nothing else', async () => {
   const { pair, run } = await twoGroups({ groups: ['a'] });
-  const examine = (site: string) => run((it) => doctor(it, {}), site);
+  const examine = (site: Site) => run((it) => doctor(it, {}), site);
   expect(await examine('west')).toMatch(/^info +Site west is the standby, and is complete.*\n.*$/);
   expect(await examine('east')).toMatch(/^info +Site east is the primary.*\n.*$/);
   pair.simulation.network.partition('east-a', 'west-a');

@@ -1,8 +1,10 @@
 import { statSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { CommandError } from '../../../command/mod.ts';
+import { NAME_SERVER } from '../../../simulation/clusters/specs.ts';
+import { ADMIN, SERVERS } from '../../../test/cluster/spec.ts';
 import { withAdminWorld } from '../../../test/fakes/admin-world.ts';
-import { ADMIN, ClosedCluster, NAME_SERVER, SERVERS } from '../../../test/fakes/closed-cluster.ts';
+import { withClosedCluster } from '../../../test/fakes/closed-cluster.ts';
 import { FakeInvocation } from '../../../test/fakes/invocation.ts';
 import { Scratch } from '../../../test/processes/scratch.ts';
 import { exportUsers, importUsers } from './take-over.ts';
@@ -89,14 +91,14 @@ test('a rule that may allow more than it did in RocketMQ is named', () =>
   }));
 
 test('exported users come back with their passwords and rules, also on the slave', () =>
-  ClosedCluster.run({}, async (it) => {
+  withClosedCluster({}, async (it) => {
     using scratch = new Scratch();
     const target = { broker: it.master, file: `${scratch.path}/users.json` };
     const asAdmin = new FakeInvocation(it.runtimeOf(ADMIN), NAME_SERVER);
     const asServers = new FakeInvocation(it.runtimeOf(SERVERS), NAME_SERVER);
     const shop = await it.addUser('shop', 'Allow Pub Topic:orders');
     await expect(exportUsers(asAdmin, target)).rejects.toThrow('tells no user with its password');
-    const absent = exportUsers(asServers, { ...target, broker: 'names:1' });
+    const absent = exportUsers(asServers, { ...target, broker: 'names0:1' });
     await expect(absent).rejects.toBeInstanceOf(CommandError);
     await exportUsers(asServers, target);
     expect(statSync(target.file).mode % 0o1000).toBe(0o600);

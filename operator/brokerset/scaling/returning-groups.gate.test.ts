@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import { Admin } from '../../../client/mod.ts';
 import { annotations } from '../../../manifest/mod.ts';
+import { NAME_SERVER } from '../../../simulation/clusters/specs.ts';
 import { PopClient } from '../../../simulation/mod.ts';
-import { NAME_SERVER, SERVERS } from '../../../test/fakes/closed-cluster.ts';
+import { SERVERS } from '../../../test/cluster/spec.ts';
 import {
   at,
   BROKER_KEYS,

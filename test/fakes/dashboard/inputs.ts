@@ -31,7 +31,7 @@ export const NAMING: Readonly<Record<string, (copy: Copy) => readonly unknown[]>
 export const USUAL: Input = {
   brokerName: 'group',
   broker: 'group',
-  server: 'names:9876',
+  server: 'names0:9876',
   body: 'teama-sent-body',
   offsets: [{ brokerName: 'group', queueId: 0, offset: 1 }],
   key: 'fileReservedTime',

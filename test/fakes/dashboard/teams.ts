@@ -1,13 +1,17 @@
 /** A simulated cluster with a dashboard, in which two teams have a message of every kind. */
+
 import { Admin } from '../../../client/mod.ts';
 import { loadConfig } from '../../../config/mod.ts';
 import { dashboardSchema, openCluster } from '../../../dashboard/mod.ts';
 import * as protocol from '../../../protocol/mod.ts';
 import { RemotingClient } from '../../../remoting/mod.ts';
+import { NAME_SERVER } from '../../../simulation/clusters/specs.ts';
 import { PopClient } from '../../../simulation/mod.ts';
 import type { MessageStore } from '../../../store/mod.ts';
+import { ADMIN } from '../../cluster/spec.ts';
 import { sendHeader } from '../broker-world.ts';
-import { ADMIN, ClosedCluster, NAME_SERVER } from '../closed-cluster.ts';
+import type { ClosedCluster } from '../closed-cluster.ts';
+import { withClosedCluster } from '../closed-cluster.ts';
 import { ordersHeader } from '../pop-world.ts';
 
 const { brokerRequests, PROPERTY } = protocol;
@@ -45,7 +49,7 @@ export type Copy = ReturnType<typeof copiesOf>[number];
 export type Teams = Awaited<ReturnType<typeof setUp>>;
 
 export function withTeams(isOpen: boolean, body: (teams: Teams) => Promise<void>): Promise<void> {
-  return ClosedCluster.run({ all: isOpen ? OPEN : [], brokers: BROKERS }, async (cluster) => {
+  return withClosedCluster({ all: isOpen ? OPEN : [], brokers: BROKERS }, async (cluster) => {
     const teams = await setUp(cluster);
     await body(teams);
     await teams.dashboard.close();
@@ -91,7 +95,7 @@ export function withTenants(
 }
 
 async function setUp(cluster: ClosedCluster) {
-  const store = cluster.brokers.get(cluster.masterHost)?.store as MessageStore;
+  const store = cluster.masterBroker.store as MessageStore;
   const handles = new Map<string, string>();
   for (const team of ['teama', 'teamb']) {
     await cluster.addUser(`${team}-user`, `Allow All Topic:${team}-*`);
@@ -152,7 +156,7 @@ export async function collide({ cluster }: Teams, state: (typeof GROUP_STATES)[n
   // Brokers allow this subscription, because POP consumers make it on their own.
   await joinGroup(cluster, 'teama-plain', ['teama-dead', retries]);
   await cluster.sleep(12_000);
-  const store = cluster.brokers.get(cluster.masterHost)?.store as MessageStore;
+  const store = cluster.masterBroker.store as MessageStore;
   return copiesOf(store, 'teamb', new Map()).filter(({ topic }) => topic === retries);
 }
 

@@ -1,4 +1,5 @@
 /** Simulated brokers that the real reconciler of broker sets adds and removes. Their disks are kept. */
+
 import { vi } from 'vitest';
 import { brokerSchema } from '../../../broker/mod.ts';
 import { DirectAdmin } from '../../../client/mod.ts';
@@ -9,9 +10,10 @@ import { decodeRecords } from '../../../protocol/mod.ts';
 import { type Outgoing, RemotingClient, signing } from '../../../remoting/mod.ts';
 import { sleep } from '../../../runtime/mod.ts';
 import * as servers from '../../../simulation/clusters/servers.ts';
+import { NAME_SERVER } from '../../../simulation/clusters/specs.ts';
 import { type Host, Simulation } from '../../../simulation/mod.ts';
+import { SERVERS } from '../../cluster/spec.ts';
 import { MemoryBucket } from '../../s3/memory-bucket.ts';
-import { NAME_SERVER, SERVERS } from '../closed-cluster.ts';
 import { KubeContext } from './kube-context.ts';
 import { playSet } from './played-sets.ts';
 

@@ -1,16 +1,22 @@
 /** Brings two simulated sites into the situation of each alert about them, and records one site. */
+import { serversOf } from '../../cluster/running-cluster.ts';
+import { type Site } from '../../cluster/spec.ts';
 import { metricsPageOf } from '../../fakes/metrics-page.ts';
-import { type SiteName, SitePair } from '../../fakes/site-pair.ts';
+import type { SitePair } from '../../fakes/site-pair.ts';
+import { startSites } from '../../fakes/site-pair.ts';
 import { Recording } from './recording.ts';
 import { CLUSTER } from './simulated-cluster.ts';
 
 /** The state that has settled after `change` is recorded as if it lasted. */
-async function record(site: SiteName, change: (pair: SitePair) => unknown, west: string[] = []) {
-  const pair = await SitePair.start({ west });
+async function record(site: Site, change: (pair: SitePair) => unknown, west: string[] = []) {
+  const pair = await startSites({ west });
   await pair.send('east-a');
   await change(pair);
   await pair.simulation.run(6000);
-  const servers = { broker: pair.brokers.get(`${site}-a`), controller: pair.controllers.get(site) };
+  const servers = {
+    broker: pair.server(`${site}-a`).running.broker,
+    controller: serversOf(pair, 'controller', site)[0]?.running.controller,
+  };
   const targets = Object.entries(servers).map(([component, server]) => ({
     labels: { ...CLUSTER, component, pod: `${component}-0` },
     page: server && metricsPageOf(server.registry),
@@ -25,9 +31,9 @@ function cutLink({ simulation }: SitePair): Promise<unknown> {
   return simulation.run(60_000);
 }
 
-function restartWithout(site: SiteName, host: string) {
+function restartWithout(site: Site, host: string) {
   return record(site, (pair) => {
-    pair.hosts.get(host)?.kill();
+    pair.server(host).kill();
     pair.startBroker(site, 'a');
   });
 }
@@ -40,7 +46,11 @@ export const siteSituations: readonly (readonly [string, () => Promise<Recording
   ['a former primary', () => record('east', (pair) => pair.switchTo('west')), []],
   ['a primary with a dead link', () => record('east', cutLink), ['GantryStandbyBehind']],
   ['a standby with a dead link', () => record('west', cutLink), ['GantryStandbyBehind']],
-  ['a standby that elects nobody', () => restartWithout('west', 'west0'), ['GantryStandbyBehind']],
+  [
+    'a standby that elects nobody',
+    () => restartWithout('west', 'west-controller0'),
+    ['GantryStandbyBehind'],
+  ],
   [
     'a primary that restarts alone',
     () => restartWithout('east', 'west-a'),

@@ -1,10 +1,12 @@
 /** What `make power-cuts` has found on a real file system, for a broker without replicas. */
+
 import { expect, test } from 'vitest';
 import { heartbeatData } from '../protocol/bodies/mod.ts';
 import { formatProperties, SYS_FLAG } from '../protocol/mod.ts';
-import { brokerProgram, SMALL_FILES } from '../simulation/clusters/servers.ts';
+import { SMALL_FILES } from '../simulation/clusters/servers.ts';
+import { SimulatedCluster } from '../simulation/clusters/simulated-cluster.ts';
+import { singleBroker } from '../simulation/clusters/specs.ts';
 import { GroupClient } from '../simulation/life/group-client.ts';
-import { Simulation } from '../simulation/mod.ts';
 
 /** Each seed decides in another way what a cut leaves of the data that is not synced. */
 const SEEDS = [1, 2, 3, 4, 5, 6];
@@ -12,10 +14,12 @@ const AFTER_A_CHECKPOINT_MS = 12_000;
 const COMMIT = 8;
 
 function startBroker(seed: number, settings: readonly string[]) {
-  const simulation = new Simulation(seed, { eventsATurn: 64 });
-  const host = simulation.host('broker');
-  host.start(brokerProgram(host, [...SMALL_FILES, ...settings]));
-  const client = new GroupClient(simulation.host('client').boot(), () => ['broker:10911']);
+  const groups = [singleBroker('broker', [...SMALL_FILES, ...settings])];
+  const cluster = new SimulatedCluster({ groups, nameServers: 0 }, { seed });
+  const { runtime, simulation } = cluster;
+  const { host } = cluster.server('broker');
+  cluster.start();
+  const client = new GroupClient(runtime, () => ['broker:10911']);
   return {
     simulation,
     client,

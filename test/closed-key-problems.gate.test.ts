@@ -1,13 +1,10 @@
 /** Readiness, the metric and `doctor` agree about a broker's keys. */
 
 import { expect, test } from 'vitest';
-import type { Broker } from '../broker/mod.ts';
 import { doctor } from '../cli/admin/doctor.ts';
-import { brokerProgram, SMALL_FILES } from '../simulation/clusters/servers.ts';
-import { NAME_SERVER } from '../simulation/clusters/specs.ts';
+import { NAME_SERVER, singleBroker } from '../simulation/clusters/specs.ts';
 import { requestOf } from '../simulation/life/group-client.ts';
 import type { Host } from '../simulation/mod.ts';
-import { WITH_USERS } from './cluster/layout.ts';
 import { ADMIN } from './cluster/spec.ts';
 import type { ClosedCluster } from './fakes/closed-cluster.ts';
 import { withClosedCluster } from './fakes/closed-cluster.ts';
@@ -21,16 +18,9 @@ const saying = (text: RegExp): unknown => expect.stringMatching(text);
 
 /** Starts the broker again. The result reads its readiness, its metric and its finding. */
 async function restart(it: ClosedCluster, host: Host, ...more: string[]) {
-  const { promise, resolve } = Promise.withResolvers<Broker>();
-  host.kill();
-  host.start(
-    brokerProgram(
-      host,
-      [...WITH_USERS, ...SMALL_FILES, `namesrvAddr=${NAME_SERVER}`, ...more],
-      resolve,
-    ),
-  );
-  const broker = await promise;
+  it.startBrokers(singleBroker(host.name, more));
+  while (it.brokerOn(host) === undefined) await it.sleep(1);
+  const { broker } = it.server(host.name);
   broker.ready();
   return async () => {
     await it.sleep(5000);

@@ -21,8 +21,8 @@ async function runPair(
 ): Promise<void> {
   const pair = await startSites(options);
   const wait = (ms: number) => sleep(pair.runtime.clock, ms);
-  pair.startProxy('east');
-  pair.startProxy('west');
+  pair.addProxy('east');
+  pair.addProxy('west');
   const created = pair.connect('east').admin.putTopic({
     topic,
     cluster: 'DefaultCluster',

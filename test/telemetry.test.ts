@@ -1,4 +1,5 @@
 /** The spans and metrics of servers, as a collector gets them. */
+
 import { equal } from 'node:assert/strict';
 import { expect, test } from 'vitest';
 import { applyResend, connect, previewResend } from '../admin/mod.ts';
@@ -16,8 +17,7 @@ import {
   TOPIC,
   withProxiedCluster,
 } from '../simulation/clusters/proxied-cluster.ts';
-import { controllerProgram } from '../simulation/clusters/servers.ts';
-import { Simulation } from '../simulation/mod.ts';
+import { SimulatedCluster } from '../simulation/clusters/simulated-cluster.ts';
 import { encodeRejection } from './opentelemetry/otlp.ts';
 import { usedHeapBytes } from './used-memory.ts';
 
@@ -242,15 +242,16 @@ test('pulls by gRPC and from light queues are deliveries too', () =>
   ));
 
 test('a controller exports its metrics too', async () => {
-  const simulation = new Simulation(1);
-  const collector = new SimulatedCollector(simulation.host('collector'));
-  const host = simulation.host('n0');
-  const settings = [
-    'metricsExporterType=OTLP_GRPC',
-    'metricsGrpcExporterTarget=http://collector:4317',
-  ];
-  host.start(controllerProgram(host, [host], undefined, settings));
-  await simulation.run(65_000);
+  const all = ['metricsExporterType=OTLP_GRPC', 'metricsGrpcExporterTarget=http://collector:4317'];
+  const cluster = new SimulatedCluster({
+    groups: [],
+    nameServers: 0,
+    controllers: 1,
+    settings: { all },
+  });
+  const collector = new SimulatedCollector(cluster.simulation.host('collector'));
+  cluster.start();
+  await cluster.simulation.run(65_000);
   expect(collector.metrics.flat()).toContainEqual(
     expect.objectContaining({
       service: 'gantry-controller',

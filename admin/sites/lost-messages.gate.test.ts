@@ -182,8 +182,9 @@ class Disasters {
   }
 
   masterOf(site: Site): string {
-    const isReplicaElected =
-      this.pair.server(`${site}-b`).running.broker?.site?.report.isElected === true;
+    // Only the east has a replica.
+    const replica = site === 'east' ? this.pair.server('east-b').running.broker : undefined;
+    const isReplicaElected = replica?.site?.report.isElected === true;
     return `${site}-${isReplicaElected ? 'b' : 'a'}`;
   }
 

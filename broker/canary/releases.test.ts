@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { brokerProgram } from '../../simulation/clusters/servers.ts';
+import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
+import { singleBroker } from '../../simulation/clusters/specs.ts';
 import { GroupClient } from '../../simulation/life/group-client.ts';
 import { CanaryModel } from '../../simulation/life/models/canary-model.ts';
-import { Simulation } from '../../simulation/mod.ts';
 import { byForm, firstSeed } from '../../test/form.ts';
 
 const seeds = Array.from(
@@ -15,18 +15,17 @@ test.each(['pull', 'pop'] as const)(
   async (kind) => {
     const sum = { split: 0, handedBack: 0, restarted: 0, promoted: 0, repeats: 0 };
     for (const seed of seeds) {
-      const simulation = new Simulation(seed);
-      const broker = simulation.host('broker');
-      const program = brokerProgram(broker, ['flushDiskType=SYNC_FLUSH']);
-      broker.start(program);
+      const groups = [singleBroker('broker', ['flushDiskType=SYNC_FLUSH'])];
+      const cluster = new SimulatedCluster({ groups, nameServers: 0 }, { seed });
+      const { runtime, simulation } = cluster;
+      cluster.start();
       const complaints: string[] = [];
       const model = new CanaryModel((complaint) => complaints.push(complaint), kind);
-      const runtime = simulation.host('clients').boot();
       await simulation.settle(model.start(() => new GroupClient(runtime, () => ['broker:10911'])));
       for (let faults = 0; faults < 2; faults++) {
         await simulation.run(simulation.prng.between(8000, 16_000));
-        broker.crash();
-        broker.start(program);
+        cluster.server('broker').host.crash();
+        cluster.start();
       }
       model.isSending = false;
       await simulation.run(30_000, () => model.isDrained);

@@ -1,54 +1,53 @@
 /** The journal between a configured master and its slave, on simulated hosts. */
+
 import { expect, test } from 'vitest';
 import {
   subscriptionGroupConfig,
   subscriptionGroupTable,
   topicConfigTable,
 } from '../../protocol/bodies/mod.ts';
-import { brokerRequests, METADATA_JOURNAL_TOPIC, responseCodes } from '../../protocol/mod.ts';
+import type { brokerRequests } from '../../protocol/mod.ts';
+import { METADATA_JOURNAL_TOPIC, responseCodes } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { assert, readBytes, readText, replaceFile } from '../../runtime/mod.ts';
-import {
-  brokerProgram,
-  nameServerProgram,
-  SMALL_FILES,
-} from '../../simulation/clusters/servers.ts';
-import { type Host, Simulation } from '../../simulation/mod.ts';
-import type { Broker } from '../main.ts';
+import { SMALL_FILES } from '../../simulation/clusters/servers.ts';
+import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
+import { singleBroker } from '../../simulation/clusters/specs.ts';
+import { type Host } from '../../simulation/mod.ts';
+import { type Settings } from '../../test/cluster/spec.ts';
+import { looseRequestOf } from '../../test/fakes/broker-world.ts';
 import { Epochs } from '../replication/epochs.ts';
 
 const settings = [
   ...SMALL_FILES,
   'brokerName=group',
-  'namesrvAddr=names:9876',
   'fileReservedTime=0',
   'deleteWhen=12',
   'slaveTimeout=300',
 ];
 
-class World {
-  readonly simulation = new Simulation(1, { eventsATurn: 64 });
-  readonly master = this.simulation.host('master');
-  readonly slave = this.simulation.host('slave');
-  readonly brokers = new Map<Host, Broker>();
-  readonly #client = new RemotingClient(this.simulation.host('client').boot());
+class World extends SimulatedCluster {
+  readonly master = this.server('master').host;
+  readonly slave = this.server('slave').host;
+  readonly #client = new RemotingClient(this.runtime);
 
-  async start(host: Host, more: readonly string[] = []): Promise<void> {
-    if (this.brokers.size === 0) {
-      const names = this.simulation.host('names');
-      names.start(nameServerProgram(names));
-    }
+  constructor() {
+    super({
+      groups: [singleBroker('master'), singleBroker('slave')],
+      settings: { broker: settings },
+    });
+    this.server('names0').start();
+  }
+
+  async startOn(host: Host, more: Settings = []): Promise<void> {
     const role =
       host === this.slave ? ['brokerRole=SLAVE', 'brokerId=1', 'slaveReadEnable=true'] : [];
-    host.start(
-      brokerProgram(host, [...settings, ...role, ...more], (it) => this.brokers.set(host, it)),
-    );
+    this.startBrokers(singleBroker(host.name, [...role, ...more]));
     await this.simulation.run(1000);
   }
 
   ask(host: Host, name: keyof typeof brokerRequests, given: object = {}, body = '') {
-    const fields = Object.fromEntries(Object.entries(given).map(([key, it]) => [key, String(it)]));
-    const request = { code: brokerRequests[name].code, fields, body: Buffer.from(body) };
+    const request = looseRequestOf(name, given, body);
     return this.simulation.settle(this.#client.call(`${host.name}:10911`, request));
   }
 
@@ -88,7 +87,7 @@ class World {
 
   /** Removes all that the master has now from its log. */
   async expire(): Promise<void> {
-    const store = this.brokers.get(this.master)?.store;
+    const store = this.brokerOn(this.master)?.store;
     const end = store?.writtenEnd ?? 0;
     await this.send('filler', 20, 30_000);
     await this.simulation.run(30_000);
@@ -100,20 +99,20 @@ class World {
 
 async function pair(more: readonly string[] = []): Promise<World> {
   const world = new World();
-  await world.start(world.master, more);
-  await world.start(world.slave);
+  await world.startOn(world.master, more);
+  await world.startOn(world.slave);
   await world.putGroup('readers');
   return world;
 }
 
 test('a broker without a replica writes no journal', async () => {
   const world = new World();
-  await world.start(world.master);
+  await world.startOn(world.master);
   await world.putGroup('readers');
   await world.send('orders', 1);
   await world.commit('orders', 1);
   await world.simulation.run(6000);
-  expect(world.brokers.get(world.master)?.store.topicNames).not.toContain(METADATA_JOURNAL_TOPIC);
+  expect(world.brokerOn(world.master)?.store.topicNames).not.toContain(METADATA_JOURNAL_TOPIC);
   world.master.kill();
   const saved = readText(world.master.boot().disk, '/data/store/config/consumerOffset.json');
   expect([saved.includes('orders@readers'), saved.includes('journalOffset')]).toEqual([
@@ -125,7 +124,7 @@ test('a broker without a replica writes no journal', async () => {
 test('a master that is stopping tells a replica that it has written no snapshot', async () => {
   const world = await pair();
   // The server still runs after this step of a stop, for example while the last spans are exported.
-  world.brokers.get(world.master)?.role.stop();
+  world.brokerOn(world.master)?.role.stop();
   const { code, fields } = await world.ask(world.master, 'PREPARE_REPLICA', {
     needsSnapshot: true,
   });
@@ -138,7 +137,7 @@ test('a slave has topics and commits within 100 ms, and an idle log does not gro
   await world.commit('orders', 2);
   await world.commit('orders', 4);
   expect(await world.shown('orders')).toEqual({ exists: true, end: '5', offset: '4' });
-  const store = world.brokers.get(world.master)?.store;
+  const store = world.brokerOn(world.master)?.store;
   const end = store?.writtenEnd;
   await world.commit('orders', 4);
   await world.simulation.run(70_000);
@@ -155,18 +154,18 @@ test('a topic that is created again has no old messages or offsets, also after a
   expect(await world.shown('orders')).toEqual({ exists: true, end: '2', offset: undefined });
   world.master.kill();
   world.slave.kill();
-  await world.start(world.slave);
+  await world.startOn(world.slave);
   expect(await world.shown('orders')).toEqual({ exists: true, end: '2', offset: undefined });
 });
 
 test('an empty slave gets the tables, and the end of a queue whose messages have expired', async () => {
   const world = new World();
-  await world.start(world.master);
+  await world.startOn(world.master);
   await world.putGroup('readers');
   await world.send('quiet', 20);
   await world.commit('quiet', 20);
   await world.expire();
-  await world.start(world.slave);
+  await world.startOn(world.slave);
   expect(await world.shown('quiet')).toEqual({ exists: true, end: '20', offset: '20' });
 });
 
@@ -179,10 +178,10 @@ test('a slave that was away past the retention begins again, without what was de
   await world.send('quiet', 4);
   await world.ask(world.master, 'DELETE_TOPIC_IN_BROKER', { topic: 'old' });
   await world.expire();
-  await world.start(world.slave);
+  await world.startOn(world.slave);
   expect(await world.shown('quiet')).toMatchObject({ exists: true, end: '7' });
   expect(await world.shown('old')).toMatchObject({ exists: false, end: '0' });
-  const [master, slave] = [world.master, world.slave].map((host) => world.brokers.get(host)?.store);
+  const [master, slave] = [world.master, world.slave].map((host) => world.brokerOn(host)?.store);
   expect(slave?.writtenEnd).toBe(master?.writtenEnd);
 });
 
@@ -197,7 +196,7 @@ test('a master that waits for its slave does not acknowledge a change without it
   ]);
   // The same again changes nothing, but is not safe either.
   expect((await world.putGroup('second')).code).toBe(responseCodes.SERVICE_NOT_AVAILABLE);
-  await world.start(world.slave);
+  await world.startOn(world.slave);
   expect((await world.putGroup('second')).code).toBe(responseCodes.SUCCESS);
 });
 
@@ -222,15 +221,15 @@ test('tables that are larger than a message reach the slave, and can be read in 
 
 test('a slave keeps a store that was never in a group, even if the master is far ahead', async () => {
   const world = new World();
-  await world.start(world.master);
+  await world.startOn(world.master);
   await world.send('own', 3);
   await world.simulation.run(1000);
   world.master.kill();
   world.slave.replaceDisk(world.master.snapshot());
   world.master.replaceDisk();
-  await world.start(world.master);
+  await world.startOn(world.master);
   await world.expire();
-  await world.start(world.slave);
+  await world.startOn(world.slave);
   expect(await world.shown('own')).toMatchObject({ exists: true, end: '3' });
 });
 
@@ -238,7 +237,7 @@ test('a slave without messages follows a master that has lost its disk', async (
   const world = await pair();
   world.master.kill();
   world.master.replaceDisk();
-  await world.start(world.master);
+  await world.startOn(world.master);
   await world.send('orders', 2);
   await world.simulation.run(15_000);
   expect(await world.shown('orders')).toMatchObject({ exists: true, end: '2' });
@@ -256,10 +255,10 @@ test('a former master follows its former slave, also if the stores once had elec
     new Epochs(host.boot().disk, '/data/store/epochFileCheckpoint').begin(1, 0);
     host.kill();
   }
-  await world.start(slave, ['brokerRole=ASYNC_MASTER', 'brokerId=0']);
-  await world.start(master, ['brokerRole=SLAVE', 'brokerId=1']);
+  await world.startOn(slave, ['brokerRole=ASYNC_MASTER', 'brokerId=0']);
+  await world.startOn(master, ['brokerRole=SLAVE', 'brokerId=1']);
   await world.simulation.run(3000);
-  const [ours, theirs] = [master, slave].map((host) => world.brokers.get(host)?.store);
+  const [ours, theirs] = [master, slave].map((host) => world.brokerOn(host)?.store);
   expect(ours?.topic('orders').queue(0).maxOffset).toBe(2);
   expect(ours?.writtenEnd).toBe(theirs?.writtenEnd);
 });
@@ -286,9 +285,9 @@ test('an empty topic keeps its type of queues at a snapshot', async () => {
   });
   await world.shown('batches');
   world.master.kill();
-  await world.start(world.master);
+  await world.startOn(world.master);
   await world.simulation.run(15_000);
-  expect(world.brokers.get(world.slave)?.store.hasBatches('batches')).toBe(true);
+  expect(world.brokerOn(world.slave)?.store.hasBatches('batches')).toBe(true);
 });
 
 test('the journal is not applied again to files that another program has changed', async () => {
@@ -309,7 +308,7 @@ test('the journal is not applied again to files that another program has changed
   );
   replaceFile(disk, '/data/store/abort', '4711');
   world.master.kill();
-  await world.start(world.master);
+  await world.startOn(world.master);
   const { body } = await world.ask(world.master, 'GET_ALL_SUBSCRIPTIONGROUP_CONFIG');
   expect(body.toString()).toContain('"readers"');
 });
@@ -326,7 +325,7 @@ test('a deletion removes the messages of a topic that has no settings', async ()
   replaceFile(disk, path, topicConfigTable.encode({ ...table, topicConfigTable: others }));
   replaceFile(disk, '/data/store/abort', '4711');
   world.master.kill();
-  await world.start(world.master);
+  await world.startOn(world.master);
   expect(await world.shown('orders')).toMatchObject({ exists: false });
   await world.ask(world.master, 'DELETE_TOPIC_IN_BROKER', { topic: 'orders' });
   await world.send('orders', 1);

@@ -1,19 +1,17 @@
 import { expect, test } from 'vitest';
-import {
-  brokerRequests,
-  PULL_FLAG,
-  type RequestHeader,
-  responseCodes,
-} from '../../protocol/mod.ts';
+import type { brokerRequests } from '../../protocol/mod.ts';
+import { PULL_FLAG, type RequestHeader, responseCodes } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
-import { brokerProgram, nameServerProgram } from '../../simulation/clusters/servers.ts';
-import { Simulation } from '../../simulation/mod.ts';
-import { pullHeader, sendHeader } from '../../test/fakes/broker-world.ts';
+import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
+import { singleBroker } from '../../simulation/clusters/specs.ts';
+import type { Simulation } from '../../simulation/mod.ts';
+import { pullHeader, requestOf, sendHeader } from '../../test/fakes/broker-world.ts';
 
 type Requests = typeof brokerRequests;
 
 const { PULL_OFFSET_MOVED, SUCCESS } = responseCodes;
-const GROUP = ['brokerName=g', 'namesrvAddr=names:9876', 'slaveReadEnable=true'];
+const GROUP = ['brokerName=g', 'slaveReadEnable=true'];
+const AS_SLAVE = ['brokerRole=SLAVE', 'brokerId=1'];
 const QUEUE = { consumerGroup: 'consumers', topic: 'orders', queueId: 0 };
 
 function clientOf(simulation: Simulation, name: string, broker: string, port = 10_911) {
@@ -22,11 +20,7 @@ function clientOf(simulation: Simulation, name: string, broker: string, port = 1
     request: N,
     header: RequestHeader<Requests, N>,
     body?: Buffer,
-  ) => {
-    const row = brokerRequests[request];
-    const command = { code: row.code, fields: row.request.encode(header as never), body };
-    return simulation.settle(client.call(`${broker}:${port}`, command));
-  };
+  ) => simulation.settle(client.call(`${broker}:${port}`, requestOf(request, header, body)));
   return {
     ask,
     send: async (count: number): Promise<void> => {
@@ -46,12 +40,11 @@ function clientOf(simulation: Simulation, name: string, broker: string, port = 1
 
 /** The slave had 5 of 8 messages and the commit 3 when it was made the master. Now it has 15. */
 async function failOver() {
-  const simulation = new Simulation(1);
-  const names = simulation.host('names');
-  const [master, slave] = [simulation.host('master'), simulation.host('slave')];
-  names.start(nameServerProgram(names));
-  master.start(brokerProgram(master, GROUP));
-  slave.start(brokerProgram(slave, [...GROUP, 'brokerRole=SLAVE', 'brokerId=1']));
+  const groups = [singleBroker('master', GROUP), singleBroker('slave', [...GROUP, ...AS_SLAVE])];
+  const cluster = new SimulatedCluster({ groups });
+  const { simulation } = cluster;
+  const [master, slave] = [cluster.server('master'), cluster.server('slave')];
+  cluster.start();
   await simulation.run(5000);
   const before = clientOf(simulation, 'before', 'master');
   await before.send(5);
@@ -61,18 +54,19 @@ async function failOver() {
   slave.kill();
   await before.send(3);
   master.kill();
-  slave.start(brokerProgram(slave, GROUP));
+  cluster.startBrokers(singleBroker('slave', GROUP));
   await simulation.run(2000);
   const after = clientOf(simulation, 'after', 'slave');
   await after.send(10);
-  return { simulation, master, slave, ...after };
+  return { simulation, master, slave: slave.host, ...after };
 }
 
 /** A broker with 5 messages. */
 async function startAlone() {
-  const simulation = new Simulation(1);
-  const host = simulation.host('broker');
-  host.start(brokerProgram(host, []));
+  const cluster = new SimulatedCluster({ groups: [singleBroker('broker')], nameServers: 0 });
+  const { simulation } = cluster;
+  const { host } = cluster.server('broker');
+  cluster.start();
   await simulation.run(2000);
   const client = clientOf(simulation, 'client', 'broker');
   await client.send(5);
@@ -98,7 +92,7 @@ test('its commit counts up to the last message that the new master had', async (
 
 test('so does a commit at the former master, until the group has gone beyond that', async () => {
   const { simulation, master, commit, committed, pull } = await failOver();
-  master.start(brokerProgram(master, [...GROUP, 'brokerRole=SLAVE', 'brokerId=1']));
+  master.restart(AS_SLAVE);
   await simulation.run(40_000);
   const atSlave = clientOf(simulation, 'stale', 'master');
   const commitAtSlave = async (offset: number): Promise<number> => {
@@ -152,7 +146,7 @@ test('a slave sends its readers to the master, which trusts only those that it h
   const { simulation, master, ask, pull, send } = await failOver();
   const group = JSON.stringify({ groupName: 'consumers', brokerId: 1 });
   await ask('UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', {}, Buffer.from(group));
-  master.start(brokerProgram(master, [...GROUP, 'brokerRole=SLAVE', 'brokerId=1']));
+  master.restart(AS_SLAVE);
   await simulation.run(40_000);
   const atSlave = clientOf(simulation, 'stale', 'master');
   const { fields } = await atSlave.ask('PULL_MESSAGE', pullHeader({ queueOffset: 8 }));

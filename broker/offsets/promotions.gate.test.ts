@@ -232,7 +232,7 @@ test('a gRPC client goes on if its calls take turns at two proxies, and another 
   await sites.splitAndPromote();
   await sites.rejoin();
   await sites.send(8);
-  for (const site of ['east', 'west'] as const) pair.startProxy(site);
+  for (const site of ['east', 'west'] as const) pair.addProxy(site);
   await pair.simulation.run(3000);
   const connect = (host: string, id: string) =>
     settle(GrpcClient.connect(pair.runtime, { host, port: 8081 }, id));

@@ -2,13 +2,14 @@
 
 import { expect, test } from 'vitest';
 import { topicConfigAndQueueMapping } from '../../protocol/bodies/mod.ts';
-import { brokerRequests, type RequestHeader, responseCodes } from '../../protocol/mod.ts';
+import type { brokerRequests } from '../../protocol/mod.ts';
+import { type RequestHeader, responseCodes } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
 import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
 import { BROKER_A, BROKER_B, singleBrokers } from '../../simulation/clusters/specs.ts';
 import { PopClient } from '../../simulation/mod.ts';
-import { sendHeader } from '../../test/fakes/broker-world.ts';
+import { requestOf, sendHeader } from '../../test/fakes/broker-world.ts';
 import { ordersHeader } from '../../test/fakes/pop-world.ts';
 
 type Requests = typeof brokerRequests;
@@ -25,10 +26,7 @@ function toolsOf(runtime: Runtime, client: RemotingClient) {
     name: N,
     header: RequestHeader<Requests, N>,
     body?: Buffer,
-  ) => {
-    const { code, request } = brokerRequests[name];
-    return client.call(at, { code, fields: request.encode(header as never), body });
-  };
+  ) => client.call(at, requestOf(name, header, body));
   return {
     ask,
     wait: (ms: number) => sleep(runtime.clock, ms),

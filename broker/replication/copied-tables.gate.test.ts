@@ -1,4 +1,5 @@
 /** A slave follows the deletions of a master without a journal, and nothing that only looks like one. */
+
 import { expect, test } from 'vitest';
 import {
   consumerOffsetTable,
@@ -6,8 +7,9 @@ import {
   subscriptionGroupTable,
   topicConfigTable,
 } from '../../protocol/bodies/mod.ts';
-import type { Host } from '../../simulation/mod.ts';
-import { PolledPair } from '../../test/fakes/polled-pair.ts';
+import { singleBroker } from '../../simulation/clusters/specs.ts';
+import type { PolledPair } from '../../test/fakes/polled-pair.ts';
+import { startPolledPair } from '../../test/fakes/polled-pair.ts';
 
 const CONFIG = '/data/store/config';
 const topic = 'orders';
@@ -43,11 +45,11 @@ async function fill(pair: PolledPair): Promise<PolledPair> {
   return pair;
 }
 
-const filled = async () => fill(await PolledPair.start());
+const filled = async () => fill(await startPolledPair());
 
 /** `end` is always the slave's. */
-async function shown(pair: PolledPair, host: Host = pair.slave) {
-  const store = pair.slaveBroker?.store;
+async function shown(pair: PolledPair, host = pair.slave) {
+  const store = pair.slave.running.broker?.store;
   const bodyOf = async (name: Parameters<PolledPair['ask']>[1]) =>
     (await pair.ask(host, name)).body;
   const groups = subscriptionGroupTable.decode(await bodyOf('GET_ALL_SUBSCRIPTIONGROUP_CONFIG'));
@@ -106,7 +108,7 @@ test('what was deleted while the slave was away goes, also the messages that it 
 });
 
 test('a topic that lived between two lists leaves no queues', async () => {
-  const pair = await PolledPair.start();
+  const pair = await startPolledPair();
   await send(pair, 3);
   await deleteTopic(pair);
   await pair.simulation.run(100);
@@ -140,7 +142,7 @@ test.each([
 
 test('a master with older tables deletes nothing, but its later deletions count', async () => {
   const pair = await filled();
-  const { disk } = pair.master.boot();
+  const { disk } = pair.master.host.boot();
   for (const name of ['subscriptionGroup', 'consumerOffset', 'messageRequestMode']) {
     for (const path of [`${CONFIG}/${name}.json`, `${CONFIG}/${name}.json.bak`]) {
       await pair.simulation.settle(disk.remove(path));
@@ -178,7 +180,7 @@ test('a topic stays if the master cannot show its last message', async () => {
 test('a master with an empty store deletes nothing', async () => {
   const pair = await filled();
   pair.master.kill();
-  pair.master.replaceDisk();
+  pair.master.host.replaceDisk();
   await pair.startMaster();
   await pair.poll(8);
   expect(await shown(pair)).toEqual(ALL);
@@ -190,8 +192,10 @@ test('what a new master lacks is not deleted', async () => {
   await deleteAll(pair);
   await pair.poll();
   pair.master.kill();
-  const successor = pair.simulation.host('successor');
-  successor.replaceDisk(pair.master.snapshot());
+  pair.addGroup(singleBroker('successor'));
+  const successor = pair.server('successor');
+  successor.kill();
+  successor.host.replaceDisk(pair.master.host.snapshot());
   pair.rewrite = (request) => request;
   await pair.startMaster(successor);
   await pair.poll(8);
@@ -200,7 +204,7 @@ test('what a new master lacks is not deleted', async () => {
 });
 
 test('an offset stays that was first committed on the slave while the master was down', async () => {
-  const pair = await PolledPair.start();
+  const pair = await startPolledPair();
   await send(pair, 3);
   await pair.change('UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', {}, { groupName: 'g' });
   await pair.poll();
@@ -212,7 +216,7 @@ test('an offset stays that was first committed on the slave while the master was
 });
 
 test("the slave's own topics stay if the master has none of them", async () => {
-  const pair = await PolledPair.start();
+  const pair = await startPolledPair();
   const names = async () => {
     const { body } = await pair.ask(pair.slave, 'GET_ALL_TOPIC_CONFIG');
     return [...topicConfigTable.decode(body).topicConfigTable.keys()];

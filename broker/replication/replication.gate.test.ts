@@ -3,8 +3,10 @@ import { haRuntimeInfo } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, decodeRecords, responseCodes } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { brokerProgram, nameServerProgram, STORE } from '../../simulation/clusters/servers.ts';
-import { type Host, Simulation } from '../../simulation/mod.ts';
+import { STORE } from '../../simulation/clusters/servers.ts';
+import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
+import { NAME_SERVER, singleBroker } from '../../simulation/clusters/specs.ts';
+import { type Host } from '../../simulation/mod.ts';
 import {
   type BrokerWorld,
   brokerConfig,
@@ -109,37 +111,27 @@ test('a slave with other messages than its master is refused, and no sender reli
 });
 
 test('a slave has the topics of its master as soon as a name server has told it who that is', async () => {
-  const simulation = new Simulation(1);
-  const names = simulation.host('names');
-  const master = simulation.host('master');
-  const slave = simulation.host('slave');
-  const group = ['brokerName=g', 'namesrvAddr=names:9876'];
-  names.start(nameServerProgram(names));
-  master.start(brokerProgram(master, group));
-  await simulation.run(2000);
-  const client = new RemotingClient(simulation.host('client').boot());
-  const { GET_TOPIC_CONFIG, SEND_MESSAGE } = brokerRequests;
-  const fields = SEND_MESSAGE.request.encode(sendHeader());
-  const body = Buffer.from('hello');
-  await simulation.settle(client.call('master:10911', { code: SEND_MESSAGE.code, fields, body }));
-  slave.start(brokerProgram(slave, [...group, 'brokerRole=SLAVE', 'brokerId=1']));
+  const { cluster, one, send, simulation, start } = pair();
+  await start(one, []);
+  await send(one);
+  cluster.startBrokers(singleBroker('other', asSlave));
   await simulation.run(1500);
-  const asked = { code: GET_TOPIC_CONFIG.code, fields: { topic: 'orders' } };
-  const found = await simulation.settle(client.call('slave:10911', asked));
+  const asked = { code: brokerRequests.GET_TOPIC_CONFIG.code, fields: { topic: 'orders' } };
+  const found = await simulation.settle(
+    new RemotingClient(cluster.runtime).call('other:10911', asked),
+  );
   expect(found.code).toBe(responseCodes.SUCCESS);
 });
 
 test('a master whose replication port was taken at its start gets it when a slave comes', async () => {
-  const simulation = new Simulation(1);
-  const names = simulation.host('names');
+  const { simulation } = pair();
   const host = simulation.host('brokers');
   const runtime = host.boot();
-  const group = ['brokerName=g', 'namesrvAddr=names:9876', 'brokerIP1=brokers'];
+  const group = ['brokerName=g', `namesrvAddr=${NAME_SERVER}`, 'brokerIP1=brokers'];
   const start = (...settings: string[]) =>
     simulation.settle(startBroker(runtime, brokerConfig([...group, ...settings])));
   // Its port for sends is two below `listenPort`.
   const startNeighbour = () => start('brokerName=n', 'listenPort=10914', 'storePathRootDir=/n');
-  names.start(nameServerProgram(names));
   let neighbour = await startNeighbour();
   await start('brokerRole=SYNC_MASTER', 'inSyncReplicas=2');
   await simulation.settle(neighbour.close());
@@ -157,16 +149,19 @@ test('a master whose replication port was taken at its start gets it when a slav
 
 /** Two hosts for the brokers of group `g`, with a name server and a client. */
 function pair() {
-  const simulation = new Simulation(1);
-  const names = simulation.host('names');
-  names.start(nameServerProgram(names));
-  const runtime = simulation.host('client').boot();
+  const cluster = new SimulatedCluster({
+    groups: [singleBroker('one'), singleBroker('other')],
+    settings: { broker: ['brokerName=g', 'flushIntervalCommitLog=60000'] },
+  });
+  const { runtime, simulation } = cluster;
+  cluster.server('names0').start();
   const connect = () => new RemotingClient(runtime);
   const { GET_MAX_OFFSET, PULL_MESSAGE, SEND_MESSAGE } = brokerRequests;
   return {
     simulation,
-    one: simulation.host('one'),
-    other: simulation.host('other'),
+    cluster,
+    one: cluster.server('one').host,
+    other: cluster.server('other').host,
     send: async ({ name }: Host, body = '.'.repeat(5000)) => {
       const fields = SEND_MESSAGE.request.encode(sendHeader());
       const request = { code: SEND_MESSAGE.code, fields, body: Buffer.from(body) };
@@ -183,8 +178,7 @@ function pair() {
       return (await simulation.settle(reply)).header.offset;
     },
     start: async (host: Host, settings: readonly string[]) => {
-      const group = ['brokerName=g', 'namesrvAddr=names:9876', 'flushIntervalCommitLog=60000'];
-      host.start(brokerProgram(host, [...group, ...settings]));
+      cluster.startBrokers(singleBroker(host.name, settings));
       await simulation.run(5000);
     },
   };

@@ -4,10 +4,9 @@ import { expect, test } from 'vitest';
 import { storedUser, userChanges } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, type Credentials, roleCredentials } from '../../protocol/mod.ts';
 import { replaceFile } from '../../runtime/mod.ts';
-import { brokerProgram, SMALL_FILES, STORE } from '../../simulation/clusters/servers.ts';
-import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
+import { STORE } from '../../simulation/clusters/servers.ts';
+import { singleBroker } from '../../simulation/clusters/specs.ts';
 import type { Host } from '../../simulation/mod.ts';
-import { WITH_USERS } from '../../test/cluster/layout.ts';
 import { ADMIN, SERVERS } from '../../test/cluster/spec.ts';
 import type { ClosedCluster } from '../../test/fakes/closed-cluster.ts';
 import { withClosedCluster } from '../../test/fakes/closed-cluster.ts';
@@ -174,15 +173,7 @@ test('a group without a key file stores no password of an encrypted cluster', ()
     await users.updateUser(it.master, 'admin', { quota: { connections: 99 } });
     const other = await it.startGroup('other');
     const startWith = (...more: string[]): Promise<void> => {
-      other.kill();
-      other.start(
-        brokerProgram(other, [
-          ...WITH_USERS,
-          ...SMALL_FILES,
-          `namesrvAddr=${NAME_SERVER}`,
-          ...more,
-        ]),
-      );
+      it.startBrokers(singleBroker(other.name, more));
       return it.sleep(5000);
     };
     const secretKey = JSON.parse(other.readFile(FILE).toString()).users.shop.password;

@@ -1,37 +1,28 @@
 /** The answers of real controllers and brokers, on simulated hosts. */
+
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { brokerProgram, controllerProgram } from '../../simulation/clusters/servers.ts';
-import { type Host, Simulation } from '../../simulation/mod.ts';
+import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
 import type { ClusterAccess } from './cluster-access.ts';
 import type { ReplicaSet } from './facts.ts';
 import { liveAccess } from './live-access.ts';
 
-const CONTROLLERS = ['n0', 'n1', 'n2'];
-const settings = [
-  'brokerName=orders',
-  'enableControllerMode=true',
-  'controllerAddr=n0:9878;n1:9878',
-];
+const CONTROLLERS = ['controller0', 'controller1', 'controller2'];
 
-let simulation: Simulation;
-let brokers: readonly Host[];
+let cluster: SimulatedCluster;
 let access: ClusterAccess;
 let leader: string;
 
 beforeEach(async () => {
-  simulation = new Simulation(1);
-  const controllers = CONTROLLERS.map((name) => simulation.host(name));
-  for (const host of controllers) host.start(controllerProgram(host, controllers));
-  brokers = ['a', 'b', 'c'].map((name) => simulation.host(name));
-  for (const host of brokers) host.start(brokerProgram(host, settings));
-  await simulation.run(6000);
-  access = liveAccess(simulation.host('operator').boot());
-  leader = (await ask(access.controllerFacts('n0:9878')))?.leader ?? '';
+  const groups = [{ name: 'orders', replication: 'controllers' } as const];
+  cluster = new SimulatedCluster({ groups, controllers: 3, nameServers: 0 });
+  await cluster.run(() => cluster.sleep(6000));
+  access = liveAccess(cluster.runtime);
+  leader = (await ask(access.controllerFacts('controller0:9878')))?.leader ?? '';
 });
 
 afterEach(() => ask(Promise.resolve(access[Symbol.asyncDispose]())));
 
-const ask = <T>(answer: Promise<T>): Promise<T> => simulation.settle(answer);
+const ask = <T>(answer: Promise<T>): Promise<T> => cluster.simulation.settle(answer);
 
 async function group(): Promise<ReplicaSet> {
   const known = await ask(access.replicas(`${leader}:9878`, ['orders', 'unknown']));
@@ -50,7 +41,7 @@ async function master(): Promise<{ readonly id: number; readonly address: string
 
 test('a controller says who belongs to the controllers and who leads', async () => {
   const term = expect.any(Number) as number;
-  const facts = await ask(access.controllerFacts('n1:9878'));
+  const facts = await ask(access.controllerFacts('controller1:9878'));
   expect(facts).toEqual({ leader, leaderAddress: `${leader}:9878`, members: CONTROLLERS, term });
 });
 
@@ -75,8 +66,8 @@ test('controllers forget a replica once it is not alive', async () => {
   const { id, address } = await master();
   const forget = () => ask(access.forgetReplicas(`${leader}:9878`, { group: 'orders', ids: [id] }));
   expect(await forget()).toEqual({ refused: `Brokers ${id} are alive` });
-  brokers.find((host) => address === `${host.address}:10911`)?.kill();
-  await simulation.run(5000);
+  cluster.servers.find(({ routedAddress }) => routedAddress === address)?.kill();
+  await cluster.simulation.run(5000);
   expect(await forget()).toBe('done');
   expect((await group()).replicas).toHaveLength(2);
 });

@@ -31,7 +31,7 @@ test('a group on two proxies gets every message once', () =>
     const bodies: string[][] = [[], []];
     for (const [index, own] of bodies.entries()) {
       await cluster.consumer({
-        nameServers: `proxy-${index}:8080`,
+        nameServers: `proxy${index}:8080`,
         group: GROUP.name,
         subscriptions: { [TOPIC.name]: '*' },
         onMessage: ({ body }) => void own.push(body.toString()),

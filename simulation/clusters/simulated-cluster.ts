@@ -112,15 +112,12 @@ export class SimulatedCluster implements RunningCluster<SimulatedServer> {
   startBrokers(group: GroupSpec, site: Site = 'east'): SimulatedServer[] {
     return planServers({ ...this.spec, groups: [group] }, GROUND)
       .filter((plan) => plan.role === 'broker' && plan.site === site)
-      .map((plan) => this.startServer(plan));
+      .map((plan) => this.#startServer(plan));
   }
 
-  /** Starts a server with exactly these settings, on a new host or in place of the one of its name. */
-  startServer(plan: ServerPlan): SimulatedServer {
-    const server = this.servers.find(({ name }) => name === plan.name) ?? this.#addServer(plan);
-    server.settings = plan.settings;
-    server.restart();
-    return server;
+  /** Starts one more proxy. It has only these settings, and none from the spec. */
+  startProxy(name: string, settings: Settings, site: Site = 'east'): void {
+    this.#startServer({ name, role: 'proxy', site, group: undefined, settings });
   }
 
   /** Starts all servers that are down, and does not wait for them. */
@@ -148,6 +145,13 @@ export class SimulatedCluster implements RunningCluster<SimulatedServer> {
 
   get #hasTls(): boolean {
     return this.spec.security === 'users and TLS';
+  }
+
+  #startServer(plan: ServerPlan): SimulatedServer {
+    const server = this.servers.find(({ name }) => name === plan.name) ?? this.#addServer(plan);
+    server.settings = plan.settings;
+    server.restart();
+    return server;
   }
 
   /** Returns those of the spec that were not there yet. */

@@ -1,7 +1,7 @@
 /** The requests of a client that names its broker, for an `ActingPair`. */
 
+import type { brokerRequests } from '../../protocol/mod.ts';
 import {
-  brokerRequests,
   type Command,
   decodeRecords,
   formatProperties,
@@ -16,6 +16,7 @@ import {
 } from '../../simulation/clusters/acting-pair.ts';
 import type { Fields } from '../../simulation/life/group-client.ts';
 import { ADMIN } from '../cluster/spec.ts';
+import { looseRequestOf } from './broker-world.ts';
 
 export const QUEUE = { consumerGroup: 'readers', topic: 'orders', queueId: 0 };
 
@@ -55,12 +56,7 @@ export class ActingWorld extends ActingPair {
     given: Fields,
     body = '',
   ): Promise<Command> {
-    const fields = Object.fromEntries(Object.entries(given).map(([key, it]) => [key, String(it)]));
-    return this.client.call(broker, {
-      code: brokerRequests[name].code,
-      fields,
-      body: Buffer.from(body),
-    });
+    return this.client.call(broker, looseRequestOf(name, given, body));
   }
 
   async putTopic(broker: string, topic: string): Promise<void> {

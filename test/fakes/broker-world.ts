@@ -1,9 +1,11 @@
 /** A broker on the simulated runtime and a client for it, for tests of the broker's behaviour. */
+
 import { type Broker, brokerSchema, startBroker } from '../../broker/mod.ts';
 import { loadConfig } from '../../config/mod.ts';
 import { brokerRequests, type Command, type RequestHeader } from '../../protocol/mod.ts';
-import { RemotingClient } from '../../remoting/mod.ts';
+import { type Outgoing, RemotingClient } from '../../remoting/mod.ts';
 import type { Disk, Runtime } from '../../runtime/mod.ts';
+import { MODEST_FILES } from '../../simulation/clusters/specs.ts';
 import { type DiskFaults, type Host, Simulation, type WallClock } from '../../simulation/mod.ts';
 
 export const STORE = '/data/store';
@@ -35,11 +37,9 @@ export interface BrokerWorld {
 
 const DAY_MS = 86_400_000;
 export function brokerConfig(settings: readonly string[] = []) {
-  const small = ['mappedFileSizeCommitLog=1048576', 'mappedFileSizeConsumeQueue=20000'];
-  const index = ['maxHashSlotNum=100', 'maxIndexNum=1000'];
   const identity = ['brokerName=broker-a', 'brokerIP1=127.0.0.1', `storePathRootDir=${STORE}`];
   return loadConfig(brokerSchema, {
-    assignments: [...identity, ...small, ...index, ...settings],
+    assignments: [...identity, ...MODEST_FILES, ...settings],
     host: { name: 'b', address: '127.0.0.1', homeFolder: '/home', environment: {} },
   }).config;
 }
@@ -67,11 +67,7 @@ export function withBroker<T>(
       wallClock: host.wallClock,
       broker,
       client,
-      ask: (name, header, body) => {
-        const { code, request } = brokerRequests[name];
-        // The type of the parameter guarantees that the header belongs to this row.
-        return client.call(BROKER_AT, { code, fields: request.encode(header as never), body });
-      },
+      ask: (name, header, body) => client.call(BROKER_AT, requestOf(name, header, body)),
       restart: async () => {
         await broker.close();
         broker = await startBroker(runtime, config);
@@ -82,6 +78,22 @@ export function withBroker<T>(
     return result;
   };
   return simulation.settle(run(host.boot()), DAY_MS);
+}
+
+export function requestOf<N extends Name>(
+  name: N,
+  header: RequestHeader<Requests, N>,
+  body?: Buffer,
+): Outgoing {
+  const { code, request } = brokerRequests[name];
+  // The type of the parameter guarantees that the header belongs to this row.
+  return { code, fields: request.encode(header as never), body };
+}
+
+/** With any fields, also missing and wrong ones. */
+export function looseRequestOf(name: Name, given: object, body = ''): Outgoing {
+  const fields = Object.fromEntries(Object.entries(given).map(([key, it]) => [key, String(it)]));
+  return { code: brokerRequests[name].code, fields, body: Buffer.from(body) };
 }
 
 /** A complete header of a send; tests only give the fields that matter to them. */

@@ -60,6 +60,7 @@ export class ClosedCluster extends SimulatedCluster {
   readonly brokerHosts = BROKERS.map((name) => this.server(name).host);
   /** Of the host on which clients run, without TLS. */
   readonly plain = plainOf(this.runtime);
+  readonly #containers: Host[] = [];
   readonly #clients = new Map<string, RemotingClient>();
 
   constructor(options: ClosedOptions) {
@@ -68,6 +69,11 @@ export class ClosedCluster extends SimulatedCluster {
       hostOptionsOf: ({ group }) => (group === 'group' && diskBytes ? { diskBytes } : {}),
     });
     for (const entry of Object.entries(mounted)) this.simulation.mounted.set(...entry);
+  }
+
+  /** Of all servers, also of containers. */
+  get hosts(): Host[] {
+    return [...this.servers.map(({ host }) => host), ...this.#containers];
   }
 
   /** Those of the first group that run. */
@@ -111,14 +117,14 @@ export class ClosedCluster extends SimulatedCluster {
 
   /** Starts another proxy. */
   async addProxy(name: string, more: Settings, usual = WITH_USERS): Promise<void> {
-    const settings = [...usual, `namesrvAddr=${NAME_SERVER}`, ...more];
-    this.startServer({ name, role: 'proxy', site: 'east', group: undefined, settings });
+    this.startProxy(name, [...usual, `namesrvAddr=${NAME_SERVER}`, ...more]);
     await this.sleep(1000);
   }
 
   /** Starts a container at `container:10811`. It has no brokers, and finds no files of brokers. */
   async addContainer(settings: readonly string[] = []): Promise<void> {
     const host = this.simulation.host('container');
+    this.#containers.push(host);
     const { config, given } = loadConfig(containerSchema, {
       host: { name: host.name, address: host.name, homeFolder: '/data', environment: {} },
       assignments: [...WITH_USERS, ...settings],

@@ -2,67 +2,68 @@
  * A configured master and its slave on simulated hosts. The master seems to keep no journal, because
  * the slave's `PREPARE_REPLICA` reaches it with an unknown code.
  */
-import type { Broker } from '../../broker/mod.ts';
-import { brokerRequests, responseCodes } from '../../protocol/mod.ts';
+
+import type { brokerRequests } from '../../protocol/mod.ts';
+import { responseCodes } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { assert, type Connection, type Network } from '../../runtime/mod.ts';
-import {
-  brokerProgram,
-  nameServerProgram,
-  SMALL_FILES,
-} from '../../simulation/clusters/servers.ts';
-import { type Host, Simulation } from '../../simulation/mod.ts';
+import { SMALL_FILES } from '../../simulation/clusters/servers.ts';
+import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
+import { type SimulatedServer } from '../../simulation/clusters/simulated-server.ts';
+import { singleBroker } from '../../simulation/clusters/specs.ts';
+import { type Settings } from '../cluster/spec.ts';
+import { looseRequestOf } from './broker-world.ts';
 
 type RequestName = keyof typeof brokerRequests;
 
 const SETTINGS = [
   ...SMALL_FILES,
   'brokerName=group',
-  'namesrvAddr=names:9876',
   'autoCreateSubscriptionGroup=false',
   'registerNameServerPeriod=10000',
 ];
 const SLAVE_SETTINGS = ['brokerRole=SLAVE', 'brokerId=1', 'slaveReadEnable=true'];
 const LOG_PORT = 10912;
 
-export class PolledPair {
-  readonly simulation = new Simulation(1, { eventsATurn: 64 });
-  readonly master = this.simulation.host('master');
-  readonly slave = this.simulation.host('slave');
+/** The slave has fetched all tables. */
+export async function startPolledPair(): Promise<PolledPair> {
+  const pair = new PolledPair();
+  pair.server('names0').start();
+  await pair.startMaster();
+  pair.slave.start();
+  await pair.poll();
+  return pair;
+}
+
+export class PolledPair extends SimulatedCluster {
+  readonly master = this.server('master');
+  readonly slave = this.server('slave');
   /** What the slave writes to its master passes here, as text. Changes must keep its length. */
   rewrite = (request: string): string => request;
   /** Requests of the slave that match wait for `release`. */
   held: RegExp | undefined;
   /** While true, the slave cannot connect to its master's log. */
   isLogCut = false;
-  slaveBroker: Broker | undefined;
   readonly warnings: string[] = [];
   readonly #waiting: (() => void)[] = [];
-  readonly #client = new RemotingClient(this.simulation.host('client').boot());
+  readonly #client = new RemotingClient(this.runtime);
 
-  static async start(): Promise<PolledPair> {
-    const pair = new PolledPair();
-    const names = pair.simulation.host('names');
-    names.start(nameServerProgram(names));
-    await pair.startMaster();
-    const program = brokerProgram(pair.slave, [...SETTINGS, ...SLAVE_SETTINGS], (broker) => {
-      pair.slaveBroker = broker;
-    });
-    pair.slave.start((runtime) => {
+  constructor() {
+    const groups = [singleBroker('master'), singleBroker('slave', SLAVE_SETTINGS)];
+    super({ groups, settings: { broker: SETTINGS } });
+    this.slave.adapt = (runtime) => {
       const log = Object.create(runtime.log) as typeof runtime.log;
-      log.warn = (text, facts) => void pair.warnings.push(`${text} ${JSON.stringify(facts)}`);
-      return program({ ...runtime, log, network: pair.#between(runtime.network) });
-    });
-    await pair.poll();
-    return pair;
+      log.warn = (text, facts) => void this.warnings.push(`${text} ${JSON.stringify(facts)}`);
+      return { ...runtime, log, network: this.#between(runtime.network) };
+    };
   }
 
-  async startMaster(host = this.master, more: readonly string[] = []): Promise<void> {
+  async startMaster(server = this.master, more: Settings = []): Promise<void> {
+    server.restart(more);
+    await this.simulation.run(1000, () => server.running.broker !== undefined);
     // Like RocketMQ, it shows any record of its log, although nobody has said that it is a replica.
-    const showAll = ({ store }: Broker): void => {
-      store.findServedRecord = (offset) => store.findRecord(offset);
-    };
-    host.start(brokerProgram(host, [...SETTINGS, ...more], showAll));
+    const { store } = server.broker;
+    store.findServedRecord = (offset) => store.findRecord(offset);
     await this.simulation.run(1000);
   }
 
@@ -76,11 +77,18 @@ export class PolledPair {
     for (const write of this.#waiting.splice(0)) write();
   }
 
-  ask(host: Host, name: RequestName, given: object = {}, body: object | string = '') {
-    const fields = Object.fromEntries(Object.entries(given).map(([key, it]) => [key, String(it)]));
-    const bytes = Buffer.from(typeof body === 'string' ? body : JSON.stringify(body));
-    const request = { code: brokerRequests[name].code, fields, body: bytes };
-    return this.simulation.settle(this.#client.call(`${host.name}:10911`, request));
+  ask(
+    { address }: SimulatedServer,
+    name: RequestName,
+    given: object = {},
+    body: object | string = '',
+  ) {
+    const request = looseRequestOf(
+      name,
+      given,
+      typeof body === 'string' ? body : JSON.stringify(body),
+    );
+    return this.simulation.settle(this.#client.call(address, request));
   }
 
   /** A request that the master must carry out. */

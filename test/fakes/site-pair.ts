@@ -54,10 +54,10 @@ export class SitePair extends SimulatedCluster {
   }
 
   /** On the host `SITE-proxy`. */
-  startProxy(site: Site): void {
+  addProxy(site: Site): void {
     const security = isSecured(this.spec) ? [...WITH_USERS, ...ENFORCED_TLS] : [];
     const settings = [...security, `namesrvAddr=${this.nameServerOf(site)}`];
-    this.startServer({ name: `${site}-proxy`, role: 'proxy', site, group: undefined, settings });
+    this.startProxy(`${site}-proxy`, settings, site);
   }
 
   nameServerOf(site: Site): string {

@@ -7,12 +7,14 @@ import {
   topicQueueMappingDetail,
   topicStatsTable,
 } from '../../protocol/bodies/mod.ts';
-import { brokerRequests, type Command, type RequestHeader } from '../../protocol/mod.ts';
+import type { brokerRequests } from '../../protocol/mod.ts';
+import { type Command, type RequestHeader } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
 import { singleBroker } from '../../simulation/clusters/specs.ts';
 import type { Simulation } from '../../simulation/mod.ts';
 import { type ClusterSpec } from '../cluster/spec.ts';
+import { requestOf } from './broker-world.ts';
 
 type Requests = typeof brokerRequests;
 type Name = Extract<keyof Requests, string>;
@@ -54,12 +56,8 @@ export class StaticTopic {
 
   /** Resolves with any answer, even a refusal. */
   ask<N extends Name>(broker: string, name: N, header: RequestHeader<Requests, N>, body?: Buffer) {
-    const { code, request } = brokerRequests[name];
-    // The type of the parameter guarantees that the header belongs to this row.
-    const fields = request.encode(header as never);
-    return this.simulation.settle(
-      this.#client.call(`${this.hostOf(broker)}:10911`, { code, fields, body }),
-    );
+    const request = requestOf(name, header, body);
+    return this.simulation.settle(this.#client.call(`${this.hostOf(broker)}:10911`, request));
   }
 
   /** Creates a logical queue on each of the brokers, with ids from 0 on. */

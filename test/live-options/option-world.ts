@@ -12,7 +12,7 @@ import { RemotingClient } from '../../remoting/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
 import type { Host, Simulation } from '../../simulation/mod.ts';
 import type { MessageStore, StoreOptions } from '../../store/mod.ts';
-import { BROKER_AT, pullHeader, sendHeader } from '../fakes/broker-world.ts';
+import { BROKER_AT, pullHeader, requestOf, sendHeader } from '../fakes/broker-world.ts';
 
 type Name = Extract<keyof typeof brokerRequests, string>;
 
@@ -62,9 +62,7 @@ export class OptionWorld {
   }
 
   ask(name: Name, header: object, content?: Buffer): Promise<Command> {
-    const { code, request } = brokerRequests[name];
-    const fields = request.encode(header as never);
-    return this.client.call(BROKER_AT, { code, fields, body: content });
+    return this.client.call(BROKER_AT, requestOf(name, header as never, content));
   }
 
   async send(fields: Parameters<typeof sendHeader>[0] = {}, content = body): Promise<number> {

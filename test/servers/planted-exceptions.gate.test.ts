@@ -68,7 +68,7 @@ class Trial {
     for (const [name, owner, method] of await listMethods()) {
       stack.use(plantBug(owner, method as never, () => this.#isInRequest && this.#hits(name)));
     }
-    const hosts = this.#cluster.servers.map(({ host }) => host);
+    const { hosts } = this.#cluster;
     stack.use(
       replaceMethod(ServerConnection.prototype, 'onFrame' as never, (run, { local, remote }) => {
         const isOfClient = !hosts.some(({ address }) => address === remote.host);
@@ -168,8 +168,8 @@ async function listMethods(): Promise<[name: string, owner: object, method: stri
   );
 }
 
-function allowPlantedBugs({ servers }: ClosedCluster): void {
-  for (const { host } of servers) {
+function allowPlantedBugs({ hosts }: ClosedCluster): void {
+  for (const host of hosts) {
     const fail = host.onContained;
     host.onContained = (error) => (String(error).includes(PLANTED) ? undefined : fail(error));
   }

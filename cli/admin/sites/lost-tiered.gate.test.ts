@@ -38,7 +38,7 @@ async function split(steps: Steps = {}) {
     const printed: string[] = [];
     const print = (text: string): void => void printed.push(text);
     const output = { wait() {}, stopWaiting() {}, note: print, print, form: 'table' };
-    const it = { runtime: pair.runtime, nameServers: ['names0:9876'], ...output };
+    const it = { runtime: pair.asAdmin, nameServers: ['names0:9876'], ...output };
     const done = command(it as unknown as Invocation, () => Promise.resolve());
     await simulation.settle(done.catch((error) => print(String(error))));
     return printed.join('\n');

@@ -22,7 +22,7 @@ async function split(options: PairOptions = {}) {
     const printed: string[] = [];
     const print = (text: string): void => void printed.push(text);
     const output = { wait() {}, stopWaiting() {}, note: print, print, form: 'table' };
-    const it = { runtime: pair.runtime, nameServers: ['names0:9876'], ...output };
+    const it = { runtime: pair.asAdmin, nameServers: ['names0:9876'], ...output };
     const consent = () => (agrees ? Promise.resolve() : Promise.reject(new Error('no')));
     const done = command(it as unknown as Invocation, consent);
     await simulation.settle(done.catch((error) => print(String(error))));

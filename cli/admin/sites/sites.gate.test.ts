@@ -15,7 +15,7 @@ async function twoGroups(options: PairOptions = {}) {
     const print = (text: string): void => void printed.push(text);
     const output = { wait() {}, stopWaiting() {}, note: print, print, form: 'table' };
     const nameServers = sites.map((site) => pair.nameServerOf(site));
-    const invocation = { runtime: pair.runtime, nameServers, ...output } as unknown as Invocation;
+    const invocation = { runtime: pair.asAdmin, nameServers, ...output } as unknown as Invocation;
     await pair.simulation.settle(command(invocation).catch((error) => print(String(error))));
     return printed.join('\n');
   };

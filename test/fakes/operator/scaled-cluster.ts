@@ -9,9 +9,10 @@ import { type KubeObject, keyOf, type Reconciler, resources } from '../../../ope
 import { decodeRecords } from '../../../protocol/mod.ts';
 import { type Outgoing, RemotingClient, signing } from '../../../remoting/mod.ts';
 import { sleep } from '../../../runtime/mod.ts';
-import * as servers from '../../../simulation/clusters/servers.ts';
-import { NAME_SERVER } from '../../../simulation/clusters/specs.ts';
-import { type Host, Simulation } from '../../../simulation/mod.ts';
+import { SMALL_FILES } from '../../../simulation/clusters/servers.ts';
+import { SimulatedCluster } from '../../../simulation/clusters/simulated-cluster.ts';
+import { NAME_SERVER, singleBroker } from '../../../simulation/clusters/specs.ts';
+import { serversOf } from '../../cluster/running-cluster.ts';
 import { SERVERS } from '../../cluster/spec.ts';
 import { MemoryBucket } from '../../s3/memory-bucket.ts';
 import { KubeContext } from './kube-context.ts';
@@ -28,8 +29,10 @@ interface Stored extends KubeObject {
 }
 
 export class ScaledCluster {
-  readonly simulation = new Simulation(1, { eventsATurn: 64 });
-  readonly runtime = signing(this.simulation.host('clients').boot(), SERVERS);
+  readonly bucket = new MemoryBucket();
+  readonly #cluster = new SimulatedCluster({ groups: [] }, { bucket: this.bucket });
+  readonly simulation = this.#cluster.simulation;
+  readonly runtime = signing(this.#cluster.runtime, SERVERS);
   readonly access = liveAccess(this.runtime);
   readonly kube = new KubeContext(this.access);
   /** Groups whose pods cannot start. */
@@ -38,10 +41,8 @@ export class ScaledCluster {
   settings: readonly string[] = [];
   /** Further fields of the sets. With `tiering`, pods are replaced as the operator says. */
   spec: Readonly<Record<string, unknown>> = {};
-  readonly bucket = new MemoryBucket();
   readonly #client = new RemotingClient(this.runtime);
   readonly #reconciler: Reconciler<never>;
-  readonly #hosts = new Map<string, Host>();
 
   private constructor(reconciler: Reconciler<never>) {
     this.#reconciler = reconciler;
@@ -54,17 +55,14 @@ export class ScaledCluster {
     body: (it: ScaledCluster) => Promise<void>,
   ): Promise<void> {
     const it = new ScaledCluster(reconciler);
-    const names = it.simulation.host('names');
-    names.start(servers.nameServerProgram(names));
     it.settings = settings;
-    return it.simulation.settle(
-      it.scale(1).then(() => body(it)),
-      36_000_000,
-    );
+    return it.#cluster.run(() => it.scale(1).then(() => body(it)), 36_000_000);
   }
 
   get running(): string[] {
-    return [...this.#hosts].flatMap(([name, host]) => (host.isRunning ? name : []));
+    return serversOf(this.#cluster, 'broker').flatMap(({ name, isRunning }) =>
+      isRunning ? name : [],
+    );
   }
 
   async writable(): Promise<string[]> {
@@ -130,7 +128,7 @@ export class ScaledCluster {
 
   /** Time passes, in which the brokers do nothing. */
   async pass(ms: number): Promise<void> {
-    for (const host of this.#hosts.values()) if (host.isRunning) host.pause(ms);
+    for (const name of this.running) this.#cluster.server(name).host.pause(ms);
     await sleep(this.runtime.clock, ms + 1000);
     this.kube.nowMs = this.runtime.clock.wallMs();
   }
@@ -153,31 +151,29 @@ export class ScaledCluster {
 
   async #play({ metadata: { name }, spec }: Stored): Promise<void> {
     const { kube } = this;
-    const host = this.#hosts.get(name) ?? this.simulation.host(name);
-    this.#hosts.set(name, host);
+    const isRunning = () => this.running.includes(name);
     const isDown = spec.replicas === 0 || this.down.has(name);
     if (isDown) kube.delete(resources.pods, `${name}-0`);
-    if (host.isRunning && kube.find(resources.pods, `${name}-0`) === undefined) {
+    if (isRunning() && kube.find(resources.pods, `${name}-0`) === undefined) {
       // Offsets are saved every five seconds.
       await sleep(this.runtime.clock, 6000);
-      host.kill();
+      this.#cluster.server(name).kill();
     }
-    if (isDown || (host.isRunning && this.spec['tiering'] === undefined)) return;
+    if (isDown || (isRunning() && this.spec['tiering'] === undefined)) return;
     const claim = kube.find(resources.claims, `data-${name}-0`);
     playSet(kube, name);
     if (claim !== undefined) kube.put(claim as never);
     const pod = kube.find<Stored>(resources.pods, `${name}-0`);
     kube.put({ ...pod, status: { ...pod?.status, podIP: name } } as never);
-    if (!host.isRunning) this.#start(host);
+    if (!isRunning()) this.#start(name);
   }
 
-  #start(host: Host): void {
+  #start(name: string): void {
     const own =
-      this.fileOf(host.name).match(
-        /^(brokerPermission|brokerClusterName|namesrvAddr|tier\w+)\b.*/gm,
-      ) ?? [];
-    const settings = [...own, ...servers.SMALL_FILES, ...this.settings];
-    host.start(servers.brokerProgram(host, settings, undefined, this.bucket));
+      this.fileOf(name).match(/^(brokerPermission|brokerClusterName|namesrvAddr|tier\w+)\b.*/gm) ??
+      [];
+    const settings = [...own, ...SMALL_FILES, ...this.settings];
+    this.#cluster.startBrokers(singleBroker(name, settings));
   }
 }
 

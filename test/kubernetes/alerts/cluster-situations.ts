@@ -8,14 +8,14 @@ import { pullHeader, sendHeader } from '../../fakes/broker-world.ts';
 import { plantBug } from '../../fakes/planted-bug.ts';
 import { ENCRYPTING, KEY_PATH, keyLine } from '../../stores/keys.ts';
 import type { Recording } from './recording.ts';
-import { SimulatedCluster } from './simulated-cluster.ts';
+import { ScrapedCluster } from './scraped-cluster.ts';
 
 const MiB = 1024 * 1024;
 const group = 'consumers';
 const queue = { topic: 'orders', queueId: 0 };
 
 export async function ordinaryCluster(): Promise<Recording> {
-  const cluster = new SimulatedCluster();
+  const cluster = new ScrapedCluster();
   await cluster.pass(1);
   await join(cluster);
   let read = 0;
@@ -89,7 +89,7 @@ export const clusterSituations = {
     return cluster.recording;
   },
   GantryEncryptionKeyMissing: async () => {
-    const cluster = new SimulatedCluster([ENCRYPTING]);
+    const cluster = new ScrapedCluster([ENCRYPTING]);
     const { broker, simulation } = cluster;
     const restartWith = (key: number): Promise<void> => {
       broker.kill();
@@ -201,15 +201,15 @@ export const clusterSituations = {
 } satisfies Record<string, () => Promise<Recording>>;
 
 /** Serves for some minutes before anything happens. */
-async function started(settings: readonly string[] = []): Promise<SimulatedCluster> {
-  const cluster = new SimulatedCluster(settings);
+async function started(settings: readonly string[] = []): Promise<ScrapedCluster> {
+  const cluster = new ScrapedCluster(settings);
   await cluster.pass(1);
   await cluster.send();
   await cluster.pass(4);
   return cluster;
 }
 
-async function withDeadLetter(): Promise<SimulatedCluster> {
+async function withDeadLetter(): Promise<ScrapedCluster> {
   const cluster = await started();
   await join(cluster);
   const { fields } = await cluster.send();
@@ -219,7 +219,7 @@ async function withDeadLetter(): Promise<SimulatedCluster> {
 }
 
 /** A file of the log is full, and the files with the credentials of its bucket are missing. */
-async function withoutBucket(): Promise<SimulatedCluster> {
+async function withoutBucket(): Promise<ScrapedCluster> {
   const bucket = [
     'tierEndpoint=http://s3',
     'tierBucket=mq',
@@ -233,19 +233,19 @@ async function withoutBucket(): Promise<SimulatedCluster> {
 }
 
 /** A producer has begun a transaction, and is gone. */
-async function withTransaction(settings: readonly string[] = []): Promise<SimulatedCluster> {
+async function withTransaction(settings: readonly string[] = []): Promise<ScrapedCluster> {
   const cluster = await started(settings);
   const properties = 'TRAN_MSG\u0001true\u0002PGROUP\u0001producers\u0002';
   await cluster.ask('SEND_MESSAGE', sendHeader({ sysFlag: 4, properties }), Buffer.from('paid'));
   return cluster;
 }
 
-async function pass(cluster: SimulatedCluster, minutes: number): Promise<Recording> {
+async function pass(cluster: ScrapedCluster, minutes: number): Promise<Recording> {
   await cluster.pass(minutes);
   return cluster.recording;
 }
 
-async function join(cluster: SimulatedCluster): Promise<void> {
+async function join(cluster: ScrapedCluster): Promise<void> {
   const subscriptionDataSet = [{ topic: 'orders', subString: '*', subVersion: 1 }];
   const beat = { clientID: 'c', consumerDataSet: [{ groupName: group, subscriptionDataSet }] };
   const data = heartbeatData.decode(Buffer.from(JSON.stringify(beat)));
@@ -253,7 +253,7 @@ async function join(cluster: SimulatedCluster): Promise<void> {
 }
 
 /** Gives one group without members an offset in so many topics. */
-async function consumeMany(cluster: SimulatedCluster, count: number): Promise<void> {
+async function consumeMany(cluster: ScrapedCluster, count: number): Promise<void> {
   const names = Array.from({ length: count }, (_, at) => `topic-${at}`);
   const settings = { readQueueNums: 1, writeQueueNums: 1, perm: 6 };
   const topicConfigList = names.map((topicName) => ({ topicName, ...settings }));
@@ -276,9 +276,9 @@ async function consumeMany(cluster: SimulatedCluster, count: number): Promise<vo
 async function filled(
   share: number,
   { readCount = 0, settings = [] as readonly string[] } = {},
-): Promise<SimulatedCluster> {
+): Promise<ScrapedCluster> {
   const small = ['mappedFileSizeCommitLog=262144', 'maxMessageSize=65536'];
-  const cluster = new SimulatedCluster([...small, ...settings], { diskBytes: 128 * MiB });
+  const cluster = new ScrapedCluster([...small, ...settings], { diskBytes: 128 * MiB });
   await cluster.pass(1);
   for (let count = 0; count < 20; count++) await cluster.send(Buffer.alloc(60_000));
   await join(cluster);

@@ -1,6 +1,6 @@
 /** The queries of the Grafana dashboards, with their variables set to the cluster of the tests. */
 import { dashboards } from '../../../operator/monitoring/mod.ts';
-import { CLUSTER } from './simulated-cluster.ts';
+import { CLUSTER } from './scraped-cluster.ts';
 
 /** These rows have data only in a cluster that uses their feature. */
 export const OPTIONAL_ROWS = ['Tenants', 'Second site', 'Tiered storage'] as const;

@@ -8,7 +8,7 @@ import type { Host } from '../../../simulation/mod.ts';
 import { Group } from '../../fakes/group-world.ts';
 import { metricsPageOf } from '../../fakes/metrics-page.ts';
 import { Recording } from './recording.ts';
-import { CLUSTER } from './simulated-cluster.ts';
+import { CLUSTER } from './scraped-cluster.ts';
 
 const SETTLE_MS = 5000;
 

@@ -13,7 +13,7 @@ import { Wire } from '../../processes/wire.ts';
 import { OperatorProcess } from '../operator-process.ts';
 import { until } from '../until.ts';
 import { Recording } from './recording.ts';
-import { CLUSTER } from './simulated-cluster.ts';
+import { CLUSTER } from './scraped-cluster.ts';
 
 const HOST = '127.0.38.1';
 const MINUTES = 15;

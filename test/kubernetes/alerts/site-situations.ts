@@ -5,7 +5,7 @@ import { metricsPageOf } from '../../fakes/metrics-page.ts';
 import type { SitePair } from '../../fakes/site-pair.ts';
 import { startSites } from '../../fakes/site-pair.ts';
 import { Recording } from './recording.ts';
-import { CLUSTER } from './simulated-cluster.ts';
+import { CLUSTER } from './scraped-cluster.ts';
 
 /** The state that has settled after `change` is recorded as if it lasted. */
 async function record(site: Site, change: (pair: SitePair) => unknown, west: string[] = []) {

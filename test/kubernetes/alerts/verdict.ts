@@ -13,7 +13,7 @@ import {
 } from '../../../operator/monitoring/mod.ts';
 import { root } from '../../../tools/tree.ts';
 import type { Recording } from './recording.ts';
-import { CLUSTER } from './simulated-cluster.ts';
+import { CLUSTER } from './scraped-cluster.ts';
 
 const run = promisify(execFile);
 const ofCluster = clusterRules({

@@ -167,7 +167,7 @@ test('only the broker of a queue takes messages and pulls for it, and clients fi
 
   const client = new RemotingClient(topic.simulation.host('another client').boot());
   const row = nameServerRequests.GET_ROUTEINFO_BY_TOPIC;
-  const request = client.request('names:9876', row, { header: { topic: TOPIC } });
+  const request = client.request('names0:9876', row, { header: { topic: TOPIC } });
   const { body } = await topic.simulation.settle(request);
   const mappings = topicRouteData.decode(body).topicQueueMappingByBroker;
   const led = [...(mappings ?? [])].map(([name, { currIdMap }]) => [name, [...currIdMap.keys()]]);

@@ -203,7 +203,7 @@ test('a store with users that 0.3 has secured is not served by omission', () =>
     const host = await it.startGroup('other');
     host.kill();
     host.replaceDisk();
-    const settings = [...present.SMALL_FILES, 'namesrvAddr=names:9876'];
+    const settings = [...present.SMALL_FILES, 'namesrvAddr=names0:9876'];
     host.start(third.version.brokerProgram(host, [...WITH_USERS, ...settings]));
     await it.sleep(5000);
     host.kill();

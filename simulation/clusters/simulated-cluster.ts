@@ -4,7 +4,7 @@
  */
 import { type Broker } from '../../broker/mod.ts';
 import { clientTls, overTls } from '../../remoting/mod.ts';
-import { makeDurableFolder, type Runtime, sleep } from '../../runtime/mod.ts';
+import { type Runtime, sleep } from '../../runtime/mod.ts';
 import { planServers, type ServerPlan } from '../../test/cluster/layout.ts';
 import { CLIENTS, type RunningCluster, serversOf } from '../../test/cluster/running-cluster.ts';
 import {
@@ -180,11 +180,8 @@ export class SimulatedCluster implements RunningCluster<SimulatedServer> {
   }
 }
 
-/** Only once, because a server may start again with a full disk. */
 function writeTlsFiles(runtime: Runtime, settings: Settings): void {
   const { tlsFolder } = GROUND;
-  const isNeeded = settings.some((line) => line.includes(`=${tlsFolder}/`));
-  if (!isNeeded || runtime.disk.exists(`${tlsFolder}/server.key`)) return;
-  makeDurableFolder(runtime.disk, tlsFolder);
-  writeServerFiles(runtime, tlsFolder);
+  if (settings.some((line) => line.includes(`=${tlsFolder}/`)))
+    writeServerFiles(runtime, tlsFolder);
 }

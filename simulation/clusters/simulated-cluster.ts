@@ -182,6 +182,7 @@ export class SimulatedCluster implements RunningCluster<SimulatedServer> {
 
 function writeTlsFiles(runtime: Runtime, settings: Settings): void {
   const { tlsFolder } = GROUND;
-  if (settings.some((line) => line.includes(`=${tlsFolder}/`)))
+  if (settings.some((line) => line.includes(`=${tlsFolder}/`))) {
     writeServerFiles(runtime, tlsFolder);
+  }
 }

@@ -7,8 +7,8 @@ import {
   queueIndexOf,
 } from '../../protocol/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { SENDS } from '../../simulation/clients/tap.ts';
 import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
+import { SENDS } from '../../simulation/clusters/tap.ts';
 import { type TopicT, withTopic } from '../../test/fakes/client/topic-t.ts';
 import { Producer } from './producer.ts';
 

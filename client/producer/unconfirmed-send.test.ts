@@ -8,8 +8,8 @@ import {
   parseIp,
 } from '../../protocol/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { SENDS } from '../../simulation/clients/tap.ts';
 import { type SimulatedServer } from '../../simulation/clusters/simulated-server.ts';
+import { SENDS } from '../../simulation/clusters/tap.ts';
 import {
   HASTY_FLUSH,
   slowDown,

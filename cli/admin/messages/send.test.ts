@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { SENDS } from '../../../simulation/clients/tap.ts';
+import { SENDS } from '../../../simulation/clusters/tap.ts';
 import {
   HASTY_FLUSH,
   slowDown,

@@ -14,10 +14,10 @@ import {
   PERMISSION,
 } from '../../../protocol/mod.ts';
 import { RemotingClient } from '../../../remoting/mod.ts';
-import { SENDS, Tap } from '../../../simulation/clients/tap.ts';
 import { SimulatedCluster } from '../../../simulation/clusters/simulated-cluster.ts';
 import type { SimulatedServer } from '../../../simulation/clusters/simulated-server.ts';
 import { NAME_SERVER, singleBrokers } from '../../../simulation/clusters/specs.ts';
+import { SENDS, Tap } from '../../../simulation/clusters/tap.ts';
 import { serversOf } from '../../cluster/running-cluster.ts';
 import { sendHeader } from '../broker-world.ts';
 

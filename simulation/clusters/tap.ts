@@ -14,7 +14,7 @@ import {
 } from '../../protocol/mod.ts';
 import { answer, FrameCutter, type Outgoing, refusalOf } from '../../remoting/mod.ts';
 import type { Connection, ConnectionEvents, Network, Runtime } from '../../runtime/mod.ts';
-import type { SimulatedServer } from '../clusters/simulated-server.ts';
+import type { SimulatedServer } from './simulated-server.ts';
 
 const rows = { ...nameServerRequests, ...brokerRequests };
 type Name = keyof typeof rows;

@@ -147,10 +147,10 @@ test('a master whose replication port was taken at its start gets it when a slav
   expect(answer.code).toBe(responseCodes.SUCCESS);
 });
 
-/** Two hosts for the brokers of group `g`, with a name server and a client. */
+/** Hosts for the brokers of group `g`, with a name server and a client. */
 function pair() {
   const cluster = new SimulatedCluster({
-    groups: [singleBroker('one'), singleBroker('other')],
+    groups: [singleBroker('one'), singleBroker('other'), singleBroker('behind')],
     settings: { broker: ['brokerName=g', 'flushIntervalCommitLog=60000'] },
   });
   const { runtime, simulation } = cluster;
@@ -162,6 +162,7 @@ function pair() {
     cluster,
     one: cluster.server('one').host,
     other: cluster.server('other').host,
+    behind: cluster.server('behind').host,
     send: async ({ name }: Host, body = '.'.repeat(5000)) => {
       const fields = SEND_MESSAGE.request.encode(sendHeader());
       const request = { code: SEND_MESSAGE.code, fields, body: Buffer.from(body) };
@@ -239,8 +240,7 @@ test('a promoted slave keeps its messages if a person undoes the failover too ea
 });
 
 test('a slave keeps acknowledged messages if a person promotes one that lacks them', async () => {
-  const { endOf, one, other, send, simulation, start } = pair();
-  const behind = simulation.host('behind');
+  const { behind, endOf, one, other, send, simulation, start } = pair();
   await start(one, ['brokerRole=SYNC_MASTER', 'inSyncReplicas=2']);
   await start(other, asSlave);
   await start(behind, ['brokerRole=SLAVE', 'brokerId=2']);

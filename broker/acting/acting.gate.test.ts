@@ -398,10 +398,10 @@ test('escape and hand-over work where brokers check signatures and rules', () =>
 
 test('a broker with a controller starts with the option, which has no effect there', () =>
   withActingPair({}, async (world) => {
-    const [controller, host] = [world.simulation.host('chooser'), world.simulation.host('elected')];
+    const controller = world.simulation.host('chooser');
     controller.start(controllerProgram(controller, [controller]));
     const elected = ['brokerName=c', 'enableControllerMode=true', 'controllerAddr=chooser:9878'];
-    world.startBrokers(singleBroker(host.name, [...elected, ...ACTING]));
+    world.startBrokers(singleBroker('elected', [...elected, ...ACTING]));
     await world.sleep(20_000);
-    expect(world.brokerOn(host)?.ready()).toBe(true);
+    expect(world.server('elected').broker.ready()).toBe(true);
   }));

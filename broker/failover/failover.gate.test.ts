@@ -1,4 +1,5 @@
 /** Three brokers and a controller on simulated hosts. */
+
 import { expect, test } from 'vitest';
 import {
   brokerRequests,
@@ -9,21 +10,11 @@ import {
 } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { readText } from '../../runtime/mod.ts';
-import {
-  brokerProgram,
-  controllerProgram,
-  nameServerProgram,
-} from '../../simulation/clusters/servers.ts';
-import { type Host, Simulation } from '../../simulation/mod.ts';
-import { pullHeader, sendHeader } from '../../test/fakes/broker-world.ts';
-
-const settings = [
-  'brokerName=orders',
-  'brokerClusterName=c',
-  'namesrvAddr=names:9876',
-  'enableControllerMode=true',
-  'controllerAddr=n0:9878',
-];
+import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
+import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
+import { type Host } from '../../simulation/mod.ts';
+import { type Settings } from '../../test/cluster/spec.ts';
+import { pullHeader, requestOf, sendHeader } from '../../test/fakes/broker-world.ts';
 
 interface Question {
   readonly fields?: Record<string, string>;
@@ -31,34 +22,26 @@ interface Question {
   readonly port?: number;
 }
 
-class World {
-  readonly simulation = new Simulation(1);
-  readonly controller: Host = this.simulation.host('n0');
+class World extends SimulatedCluster {
+  readonly controller = this.server('controller0').host;
   readonly brokers = new Map<string, Host>();
-  readonly client = new RemotingClient(this.simulation.host('client').boot());
+  readonly client = new RemotingClient(this.runtime);
 
   constructor() {
-    const names = this.simulation.host('names');
-    names.start(nameServerProgram(names));
-    this.controller.start(controllerProgram(this.controller, [this.controller]));
+    super({ groups: [], controllers: 1, settings: { broker: ['brokerClusterName=c'] } });
+    this.start();
   }
 
-  add(name: string, more: readonly string[] = []): Host {
-    const host = this.simulation.host(name);
+  add(name: string, settings: Settings = []): Host {
+    this.startBrokers({ name: 'orders', replication: 'controllers', hosts: [name], settings });
+    const { host } = this.server(name);
     this.brokers.set(name, host);
-    host.start(brokerProgram(host, [...settings, ...more]));
     return host;
   }
 
   send(broker: string, port = 10_911): Promise<Command> {
-    const { code, request } = brokerRequests.SEND_MESSAGE;
-    const fields = request.encode(sendHeader());
-    const call = this.client.call(`${broker}:${port}`, {
-      code,
-      fields,
-      body: Buffer.from('hello'),
-    });
-    return this.simulation.settle(call);
+    const request = requestOf('SEND_MESSAGE', sendHeader(), Buffer.from('hello'));
+    return this.simulation.settle(this.client.call(`${broker}:${port}`, request));
   }
 
   ask(
@@ -340,7 +323,7 @@ test('a group stays in the routes while its last broker takes over its address',
   const { code } = nameServerRequests.GET_ROUTEINFO_BY_TOPIC;
   const answers: Promise<Command>[] = [];
   for (let step = 0; step < 2000; step++) {
-    answers.push(world.client.call('names:9876', { code, fields: { topic: 'orders' } }));
+    answers.push(world.client.call(NAME_SERVER, { code, fields: { topic: 'orders' } }));
     await world.simulation.run(0.2);
   }
   await world.simulation.run(100);
@@ -389,10 +372,10 @@ test('a master that is cut off sends the clients of the group to the other broke
   const first = await world.master();
   const others = [...world.brokers.keys()].filter((name) => name !== first);
   const { network } = world.simulation;
-  for (const name of ['n0', 'names', ...others]) network.partition(first, name);
+  for (const name of ['controller0', 'names0', ...others]) network.partition(first, name);
   // It waits for replicas that will never answer.
   await expect(world.send(first, 10_913)).rejects.toThrow('closed');
-  await expect(world.send(first, 10_913)).rejects.toThrow('closed');
+  await expect(world.send(first, 10_913)).rejects.toMatchObject({ code: 'Refused' });
   await world.simulation.run(500);
   for (const name of others) expect((await world.send(name, 10_913)).code).toBe(0);
   network.heal();

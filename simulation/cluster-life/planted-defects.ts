@@ -1,0 +1,105 @@
+/** Lives that could not find these defects would prove nothing. No known fault may excuse one. */
+import { Admin } from '../../client/admin/admin.ts';
+import { Member } from '../../client/consumer/member.ts';
+import { Progress } from '../../client/consumer/progress.ts';
+import { BrokerPin } from '../../client/producer/broker-pin.ts';
+import { Routes } from '../../nameserver/routes.ts';
+import { MASTER_ID } from '../../protocol/mod.ts';
+import { OK } from '../../proxy/api/status.ts';
+import { Topic } from '../../proxy/cluster/topic.ts';
+import { Sender } from '../../proxy/sending/sender.ts';
+import { replace } from '../../test/planted-defects.ts';
+
+interface Defect {
+  /** How a finding begins. */
+  readonly found: RegExp;
+  readonly seed: number;
+  readonly plant: () => Disposable;
+}
+
+export const defects: Record<string, Defect> = {
+  'a name server keeps the first number of queues of a topic': {
+    found: /^change missed/,
+    seed: 3,
+    plant() {
+      const firsts = new Map<string, never>();
+      return replace(Routes.prototype, 'register', (real) => (registration, nowMs) => {
+        const topics = new Map(registration.topics);
+        for (const [name, queues] of topics) {
+          topics.set(name, firsts.getOrInsert(name, queues as never));
+        }
+        return real({ ...registration, topics }, nowMs);
+      });
+    },
+  },
+
+  'a name server refuses a new master': {
+    found: /^lost|cannot/,
+    seed: 1,
+    plant() {
+      const masters = new Map<string, string>();
+      return replace(Routes.prototype, 'register', (real) => (registration, nowMs) => {
+        const { brokerAddr, brokerId, brokerName, siteName } = registration;
+        if (brokerId !== MASTER_ID) return real(registration, nowMs);
+        const first = masters.getOrInsert(`${siteName} ${brokerName}`, brokerAddr);
+        return first === brokerAddr ? real(registration, nowMs) : { kind: 'refused' };
+      });
+    },
+  },
+
+  'a proxy reports a failed send as stored': {
+    found: /^lost/,
+    seed: 1,
+    plant: () =>
+      replace(Sender.prototype, 'send', (real) => async (...given) => ({
+        ...(await real(...given)),
+        status: OK,
+      })),
+  },
+
+  'a proxy ignores the message group': {
+    found: /^disordered/,
+    seed: 1,
+    plant: () =>
+      replace(
+        Topic.prototype,
+        'queueOf',
+        (_, topic) => () => topic.nextQueue({ hasFailed: () => false }),
+      ),
+  },
+
+  'a client commits what its handlers have not finished': {
+    found: /^(?:lost|lag too low)/,
+    seed: 1,
+    plant: () => replace(Progress.prototype, 'begin', (real) => (_offsets, next) => real([], next)),
+  },
+
+  'a client drops a message whose handler has failed': {
+    found: /^lost/,
+    seed: 3,
+    plant: () => replace(Member.prototype, 'handBack', () => () => Promise.resolve(true)),
+  },
+
+  'an idempotent producer repeats a send in another broker group': {
+    found: /^twice/,
+    seed: 1,
+    plant: () => replace(BrokerPin.prototype, 'noteDoubt', () => () => undefined),
+  },
+
+  'the admin layer overlooks the last broker group': {
+    found: /^(?:change missed|lag too low)/,
+    seed: 1,
+    plant: () =>
+      replace(Admin.prototype, 'clusterInfo', (real) => async () => {
+        const info = await real();
+        const brokers = [...info.brokers].toSorted(([one], [other]) => one.localeCompare(other));
+        return { ...info, brokers: new Map(brokers.slice(0, Math.max(1, brokers.length - 1))) };
+      }),
+  },
+
+  'the admin layer reports a deletion that it has not sent': {
+    found: /^(?:change missed|undeleted)/,
+    seed: 1,
+    plant: () => replace(Admin.prototype, 'deleteTopic', () => () => Promise.resolve([])),
+  },
+};

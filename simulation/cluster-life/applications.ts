@@ -1,4 +1,5 @@
 /** The running producers and consumers of a life. Their names say their kinds. */
+import type { Runtime } from '../../runtime/mod.ts';
 import type { Access, ConsumingClient } from '../../test/applications/client.ts';
 import {
   type ProducerKind,
@@ -73,7 +74,12 @@ export class Applications {
     this.groups.push(group);
   }
 
-  async addMember({ topic, plan, members, hangsMs }: RunningGroup): Promise<void> {
+  async addMember(group: RunningGroup): Promise<void> {
+    group.members.push((await this.startMember(group, this.#access.runtime)).client);
+  }
+
+  /** It is not among the `members` of its group. */
+  async startMember({ topic, plan, hangsMs }: RunningGroup, runtime: Runtime) {
     const member = `${plan.kind}#${this.#count++}`;
     const receiving = {
       ...plan,
@@ -83,7 +89,8 @@ export class Applications {
       isMoody: true,
       hangsMs,
     };
-    members.push(await startReceiving(this.#access, receiving, this.#write));
+    const client = await startReceiving({ ...this.#access, runtime }, receiving, this.#write);
+    return { member, client };
   }
 
   async stopGroup(group: RunningGroup): Promise<void> {

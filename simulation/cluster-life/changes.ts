@@ -101,6 +101,18 @@ const table = {
     },
   },
 
+  'a consumer dies in the middle of a message': {
+    async run({ world, prng, group }) {
+      const host = world.cluster.simulation.host(`consumer${prng.below(1000)}`);
+      const own = { ...group, hangsMs: [] as number[] };
+      const { member } = await world.applications.startMember(own, host.boot());
+      own.hangsMs.push(HANG_MS);
+      await world.cluster.sleep(prng.between(3000, 12_000));
+      host.kill();
+      world.write({ type: 'left', member });
+    },
+  },
+
   'one handler hangs': {
     // The other consumers handle one message after another.
     fits: ({ group: { plan } }) => !plan.isOrdered && consumerKinds[plan.kind].choosesStart,

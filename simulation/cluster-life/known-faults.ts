@@ -21,6 +21,7 @@ const SKIPS: readonly Rule[] = ['lost', 'lag too low', 'healthy but stuck'];
 const STALE_MS = 65_000;
 /** The faults after which a name server may list no broker of a group. */
 const HIDE_GROUPS = /name server|killed|stopped|cut off from (?:all|the other)|rolling/;
+const SPARE_ROUTES = /^(?:proxy|replica|controller|answers|sites) /;
 const STANDBY_FAULT: FaultName =
   'broker group of the standby killed, and its name servers restarted';
 const LAYOUT_CHANGES: readonly ChangeName[] = [
@@ -77,6 +78,7 @@ const table = {
     seed: 6,
     rules: ['change missed', 'undeleted'],
     explains({ answer, messages: [message] }, history) {
+      if (answer?.type === 'seen' && !agreesWithMaster(history, answer)) return false;
       const asked =
         answer?.type === 'seen'
           ? [findChange(history, answer)]
@@ -251,9 +253,18 @@ function listBetween(history: History, [earlier, later = earlier]: readonly Mess
   return history.all('disturbed').filter((it) => it.atMs > fromMs && it.askedMs < untilMs);
 }
 
+/** The place of a name server's answer begins with the broker group that it is about. */
+function agreesWithMaster(history: History, { name, state, where }: EventOf<'seen'>): boolean {
+  const [group] = where.split(' ');
+  return history
+    .all('seen')
+    .some((it) => it.where === group && it.name === name && it.state === state);
+}
+
+/** Those after which a name server may lack a broker group or its master. */
 function listFaults(history: History, duringMs: number): FaultName[] {
   return history
     .all('disturbed')
     .filter(({ askedMs, atMs }) => askedMs <= duringMs && duringMs < atMs + STALE_MS)
-    .flatMap(({ what }) => (what in faults ? (what as FaultName) : []));
+    .flatMap(({ what }) => (what in faults && !SPARE_ROUTES.test(what) ? (what as FaultName) : []));
 }

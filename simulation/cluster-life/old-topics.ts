@@ -4,7 +4,14 @@ import { type MessageQueue, type OutgoingMessage, Producer } from '../../client/
 import { brokerRequests } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { Violation } from '../life/violation.ts';
-import type { World } from './world.ts';
+import type { Administrator } from './administrator.ts';
+import type { Plan } from './plan.ts';
+
+interface Beginning {
+  readonly administrator: Administrator;
+  readonly plan: Plan;
+  until(isMet: () => Promise<boolean>, limitMs: number): Promise<void>;
+}
 
 const FILLER = { topic: 'filler', body: '.'.repeat(1000) };
 /** More than a log file holds. */
@@ -12,9 +19,7 @@ const FILLERS = 150;
 const EXPIRY_MS = 120_000;
 
 /** The history does not know these messages, so the checker complains if one of them comes. */
-export async function expireFirstMessages(
-  world: Pick<World, 'administrator' | 'plan' | 'until'>,
-): Promise<void> {
+export async function expireFirstMessages(world: Beginning): Promise<void> {
   const { connection } = world.administrator;
   const { nameServers, runtime } = connection;
   const topics = world.plan.topics.filter(({ type }) => type === 'NORMAL' || type === 'FIFO');

@@ -3,8 +3,7 @@ import { Admin } from '../../client/admin/admin.ts';
 import { Member } from '../../client/consumer/member.ts';
 import { Progress } from '../../client/consumer/progress.ts';
 import { BrokerPin } from '../../client/producer/broker-pin.ts';
-import { Routes } from '../../nameserver/routes.ts';
-import { MASTER_ID } from '../../protocol/mod.ts';
+import { Routes, type TopicQueues } from '../../nameserver/routes.ts';
 import { OK } from '../../proxy/api/status.ts';
 import { Topic } from '../../proxy/cluster/topic.ts';
 import { Sender } from '../../proxy/sending/sender.ts';
@@ -22,34 +21,33 @@ export const defects: Record<string, Defect> = {
     found: /^change missed/,
     seed: 3,
     plant() {
-      const firsts = new Map<string, never>();
+      const firsts = new Map<string, TopicQueues>();
       return replace(Routes.prototype, 'register', (real) => (registration, nowMs) => {
         const topics = new Map(registration.topics);
         for (const [name, queues] of topics) {
-          topics.set(name, firsts.getOrInsert(name, queues as never));
+          topics.set(name, firsts.getOrInsert(name, queues));
         }
         return real({ ...registration, topics }, nowMs);
       });
     },
   },
 
-  'a name server refuses a new master': {
-    found: /^lost|cannot/,
-    seed: 1,
-    plant() {
-      const masters = new Map<string, string>();
-      return replace(Routes.prototype, 'register', (real) => (registration, nowMs) => {
-        const { brokerAddr, brokerId, brokerName, siteName } = registration;
-        if (brokerId !== MASTER_ID) return real(registration, nowMs);
-        const first = masters.getOrInsert(`${siteName} ${brokerName}`, brokerAddr);
-        return first === brokerAddr ? real(registration, nowMs) : { kind: 'refused' };
-      });
-    },
+  'a name server hides the last queue from consumers': {
+    found: /^lost/,
+    seed: 4,
+    plant: () =>
+      replace(Routes.prototype, 'register', (real) => (registration, nowMs) => {
+        const topics = new Map(registration.topics);
+        for (const [name, queues] of topics) {
+          topics.set(name, { ...queues, readQueueNums: Math.max(1, queues.readQueueNums - 1) });
+        }
+        return real({ ...registration, topics }, nowMs);
+      }),
   },
 
   'a proxy reports a failed send as stored': {
     found: /^lost/,
-    seed: 1,
+    seed: 18,
     plant: () =>
       replace(Sender.prototype, 'send', (real) => async (...given) => ({
         ...(await real(...given)),
@@ -59,7 +57,7 @@ export const defects: Record<string, Defect> = {
 
   'a proxy ignores the message group': {
     found: /^disordered/,
-    seed: 1,
+    seed: 4,
     plant: () =>
       replace(
         Topic.prototype,
@@ -76,25 +74,27 @@ export const defects: Record<string, Defect> = {
 
   'a client drops a message whose handler has failed': {
     found: /^lost/,
-    seed: 3,
+    seed: 87,
     plant: () => replace(Member.prototype, 'handBack', () => () => Promise.resolve(true)),
   },
 
   'an idempotent producer repeats a send in another broker group': {
     found: /^twice/,
-    seed: 1,
+    seed: 248,
     plant: () => replace(BrokerPin.prototype, 'noteDoubt', () => () => undefined),
   },
 
-  'the admin layer overlooks the last broker group': {
-    found: /^(?:change missed|lag too low)/,
-    seed: 1,
-    plant: () =>
-      replace(Admin.prototype, 'clusterInfo', (real) => async () => {
-        const info = await real();
-        const brokers = [...info.brokers].toSorted(([one], [other]) => one.localeCompare(other));
-        return { ...info, brokers: new Map(brokers.slice(0, Math.max(1, brokers.length - 1))) };
-      }),
+  'the admin layer changes a topic only in the first broker group': {
+    found: /^change missed/,
+    seed: 4,
+    plant() {
+      const firsts = new Map<string, string | undefined>();
+      return replace(Admin.prototype, 'putTopic', (real) => async (request) => {
+        const { broker, topic, writeQueues } = request;
+        const isFirst = firsts.getOrInsert(`${topic} ${writeQueues}`, broker) === broker;
+        return isFirst ? real(request) : [];
+      });
+    },
   },
 
   'the admin layer reports a deletion that it has not sent': {

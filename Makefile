@@ -40,7 +40,7 @@ search: $(STAMP) ## looks for faults with new seeds (needs root; two hours; ARGS
 	@npm run -s search -- $(ARGS)
 
 coverage: $(STAMP) install-s3 ## which share of each component the gate's unit and integration tests run
-	@GANTRY_FORM=gate npm test -- --coverage
+	@GANTRY_LEVEL=gate npm test -- --coverage
 	@npm run --silent coverage
 
 install-release: $(STAMP) install-s3 install-network install-clients install-gitops image
@@ -58,7 +58,7 @@ install-network:
 	@bash -c '. test/toolchains.sh && need_packages iproute2 iptables'
 
 install-clients:
-	@GANTRY_FORM=release test/java/install
+	@GANTRY_LEVEL=release test/java/install
 	@test/clients/install
 	@test/grpc-clients/install
 	@test/grpc-clients/install rust
@@ -72,15 +72,15 @@ install-gitops: install-kubernetes
 	@test/gitops/program >/dev/null
 
 test-packages: $(STAMP) ## the README from its first line, and the package where it is installed
-	@GANTRY_FORM=release npm run test:packages
+	@GANTRY_LEVEL=release npm run test:packages
 
 test-java: $(STAMP) install-clients ## against the real Java RocketMQ, and clients in Java, Go, Python, Node and Rust
-	@GANTRY_FORM=release npm run test:java
+	@GANTRY_LEVEL=release npm run test:java
 
 test-browser: $(STAMP) ## the dashboard in Chromium, on real clusters with real clients
 	@test/java/install
 	@test/browser/install
-	@GANTRY_FORM=release npm run test:browser
+	@GANTRY_LEVEL=release npm run test:browser
 
 compare: $(STAMP) ## a hundred thousand requests to the Java servers and to ours (SEED=n, PEER=5.3.3, ANSWERS=n)
 	@test/java/install
@@ -110,9 +110,9 @@ power-cuts: $(STAMP) ## a broker on ext4 loses power 100 times in each flush mod
 	@npm run -s power-cuts -- $(ARGS)
 
 test-kubernetes: $(STAMP) install-release ## the operator on a real Kubernetes (needs root)
-	@GANTRY_FORM=release npm run test:kubernetes-api
-	@GANTRY_FORM=release npm run test:gitops
-	@GANTRY_FORM=release npm run test:kubernetes-nodes
+	@GANTRY_LEVEL=release npm run test:kubernetes-api
+	@GANTRY_LEVEL=release npm run test:gitops
+	@GANTRY_LEVEL=release npm run test:kubernetes-nodes
 
 campaign: $(STAMP) ## the operator killed at every call, every field changed (one to two hours)
 	@test/kubernetes/install

@@ -1,11 +1,11 @@
 /**
- * How each kind of test runs. `test/levels/projects.ts` says which files it has, and `test/form.ts`
+ * How each kind of test runs. `test/levels/projects.ts` says which files it has, and `test/levels/level.ts`
  * chooses the level.
  */
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { parseCLI } from 'vitest/node';
-import { byForm, form } from './test/form.ts';
+import { byLevel, level } from './test/levels/level.ts';
 import { LivesFirst } from './test/levels/lives-first.ts';
 import { type Project, patternsOf } from './test/levels/projects.ts';
 import { layers } from './tools/architecture.ts';
@@ -20,7 +20,7 @@ const unmeasured = process.argv.includes('--coverage') ? ['simulation/**'] : [];
 
 /** A run that names paths gets their files of all levels. */
 function project(name: Project) {
-  const { include, exclude } = patternsOf(name, namesPaths ? 'search' : form);
+  const { include, exclude } = patternsOf(name, namesPaths ? 'search' : level);
   return { name, include, exclude: [...exclude, ...unmeasured] };
 }
 
@@ -53,12 +53,12 @@ const inProcess = {
     '--external-memory-accounted-in-global-limit',
     '--initial-old-space-size=1024',
   ],
-  testTimeout: byForm({ quick: 120_000, gate: 300_000, search: 3_600_000 }),
+  testTimeout: byLevel({ quick: 120_000, gate: 300_000, search: 3_600_000 }),
   hookTimeout: 120_000,
 };
 
 /** Above `quick`, simulations and their hooks get only the processor time that other tests leave. */
-const simulationTimeout = byForm({ quick: 120_000, gate: 3_600_000 });
+const simulationTimeout = byLevel({ quick: 120_000, gate: 3_600_000 });
 
 const withProcesses = {
   ...common,
@@ -128,7 +128,7 @@ export default defineConfig({
           env,
           // These tests mostly wait for timers. The search measures outages, so there they run alone.
           maxConcurrency: 100,
-          maxWorkers: byForm({ quick: 4, gate: 4, search: 1 }),
+          maxWorkers: byLevel({ quick: 4, gate: 4, search: 1 }),
           testTimeout: 300_000,
           hookTimeout: 300_000,
         },
@@ -158,7 +158,7 @@ export default defineConfig({
         test: {
           ...onKubernetes,
           ...project('kubernetes-api'),
-          maxWorkers: byForm({ quick: 3, gate: 3, search: 2 }),
+          maxWorkers: byLevel({ quick: 3, gate: 3, search: 2 }),
           // Longer than `until` waits on an overloaded machine, because its error says more.
           testTimeout: 400_000,
           hookTimeout: 400_000,

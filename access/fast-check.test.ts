@@ -12,7 +12,7 @@ import {
   signed,
 } from '../protocol/mod.ts';
 import { Simulation } from '../simulation/mod.ts';
-import { runsOf } from '../test/form.ts';
+import { runsOf } from '../test/levels/level.ts';
 import { accessMetrics } from './audit.ts';
 import { FastCheck } from './fast-check.ts';
 import { RemotingGuard } from './remoting-guard.ts';

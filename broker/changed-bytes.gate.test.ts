@@ -13,7 +13,7 @@ import { Cluster } from '../simulation/life/cluster.ts';
 import { DledgerCluster } from '../simulation/life/dledger-cluster.ts';
 import { GroupClient } from '../simulation/life/group-client.ts';
 import type { Host, Simulation } from '../simulation/mod.ts';
-import { byForm, firstSeed } from '../test/form.ts';
+import { byLevel, firstSeed } from '../test/levels/level.ts';
 import { DrivenStore, FOLDER } from '../test/stores/driven-store.ts';
 import type { Broker } from './mod.ts';
 import { ReplicaState } from './replication/state/replica-state.ts';
@@ -116,7 +116,7 @@ function chooseByte({ prng }: Simulation, { store }: Broker): number {
   return logOffset + size - 1 - prng.below(size + (starts[0] as number));
 }
 
-const length = byForm({ quick: 1, gate: 6, search: 300 });
+const length = byLevel({ quick: 1, gate: 6, search: 300 });
 const seeds = Array.from({ length }, (_, index) => firstSeed + index);
 const cases = Object.entries(groups).flatMap(([mode, create]) =>
   seeds.map((seed) => ({ mode, seed, create })),

@@ -7,7 +7,7 @@ import { STORE } from '../simulation/clusters/servers.ts';
 import { type ModeName, replicatedModes } from '../simulation/life/modes.ts';
 import type { Host } from '../simulation/mod.ts';
 import { Group } from '../test/fakes/group-world.ts';
-import { byForm, firstSeed } from '../test/form.ts';
+import { byLevel, firstSeed } from '../test/levels/level.ts';
 
 const COUNT = 6;
 const BODIES = Array.from({ length: COUNT }, (_, index) => 'x'.repeat(index + 1));
@@ -148,7 +148,7 @@ function findUsedBytes(bytes: Buffer): number[] {
   return used;
 }
 
-const length = byForm({ quick: 1, gate: 3, search: 900 });
+const length = byLevel({ quick: 1, gate: 3, search: 900 });
 /** With this step, a few seeds have other files and modes, and 81 have all combinations. */
 const seeds = Array.from({ length }, (_, index) => firstSeed + 32 * index);
 
@@ -170,7 +170,7 @@ const known: [string, Moment, string, number][] = [
   ['the precision of timers', 'stopped', 'gantry-timers', 18],
 ];
 
-test.each(known.slice(0, byForm({ quick: 1, gate: known.length })))(
+test.each(known.slice(0, byLevel({ quick: 1, gate: known.length })))(
   'a change of %s is repaired',
   async (_, moment, name, index) => {
     const found = await readAfter(1, moment, (host) => {
@@ -181,7 +181,7 @@ test.each(known.slice(0, byForm({ quick: 1, gate: known.length })))(
   },
 );
 
-test.each(byForm({ quick: [], gate: [1], search: [1, 2, 3] }))(
+test.each(byLevel({ quick: [], gate: [1], search: [1, 2, 3] }))(
   'readers wait for a broker that may have a damaged key, and the log says when they go on: %i',
   async (seed) => {
     const world = new World(seed);
@@ -199,7 +199,7 @@ test.each(byForm({ quick: [], gate: [1], search: [1, 2, 3] }))(
   },
 );
 
-test.each(replicatedModes.slice(0, byForm({ quick: 1, gate: 3 })))(
+test.each(replicatedModes.slice(0, byLevel({ quick: 1, gate: 3 })))(
   'a key that nobody reads outlives damage on one disk after the other: %s',
   async (mode) => {
     const world = new World(1, undefined, []);

@@ -6,7 +6,7 @@ import { STORE } from '../simulation/clusters/servers.ts';
 import type { Host } from '../simulation/mod.ts';
 import { StoreError, verifyChecksum } from '../store/mod.ts';
 import { Group } from '../test/fakes/group-world.ts';
-import { byForm, firstSeed } from '../test/form.ts';
+import { byLevel, firstSeed } from '../test/levels/level.ts';
 
 const QUEUE = { consumerGroup: 'billing', topic: 'orders', queueId: 0 };
 const CONFIG = `${STORE}/config`;
@@ -94,7 +94,7 @@ function findUsedBytes(bytes: Buffer): number[] {
   return places.filter((at) => bytes[at] || bytes[at ^ 1] || bytes[at ^ 2] || bytes[at ^ 3]);
 }
 
-const length = byForm({ quick: 1, gate: 6, search: 400 });
+const length = byLevel({ quick: 1, gate: 6, search: 400 });
 const seeds = Array.from({ length }, (_, index) => firstSeed + index);
 
 test.each(seeds)('clients notice no changed bit in any file: %i', async (seed) => {
@@ -153,7 +153,7 @@ test('a start protects every file in config/, also if times are whole seconds', 
   const before = await observe(group);
   const tablesOn = (disk: Disk) => filesIn(disk, CONFIG).filter((path) => !NO_JSON.test(path));
   const all = Object.entries(histories);
-  for (const [history, rewrite] of byForm({ quick: all.slice(0, 1), gate: all })) {
+  for (const [history, rewrite] of byLevel({ quick: all.slice(0, 1), gate: all })) {
     await whileStopped(group, (host, disk) => {
       expect(tablesOn(disk).join()).toMatch(/OrderInfo.*locks.*users.*lmq.*timermetrics/);
       for (const path of tablesOn(disk)) {

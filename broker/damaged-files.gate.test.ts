@@ -7,7 +7,7 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { RECORD } from '../protocol/mod.ts';
 import { StoreError } from '../store/mod.ts';
-import { form } from '../test/form.ts';
+import { level } from '../test/levels/level.ts';
 import { filledStore, findingsOf, type StoreFiles } from '../test/stores/damaged-broker.ts';
 
 const GARBAGE = Buffer.from(Array.from({ length: 2048 }, (_, at) => (at * 7919) >> 3));
@@ -88,8 +88,8 @@ const stores = [
   ['killed', killed],
 ] as const;
 /** The quick level tries a sample of the rows, on the store that needs recovery. */
-const triedStores = form === 'quick' ? stores.slice(-1) : stores;
-const triedRows = rows.filter((_, index) => form !== 'quick' || index % 3 === 0);
+const triedStores = level === 'quick' ? stores.slice(-1) : stores;
+const triedRows = rows.filter((_, index) => level !== 'quick' || index % 3 === 0);
 
 describe.each(triedStores)('after the broker was %s, damage to', (_how, files) => {
   const present = triedRows.filter(([row]) => findPath(files, row as string) !== undefined);

@@ -17,7 +17,7 @@ import {
   sendHeader,
   withBroker,
 } from '../test/fakes/broker-world.ts';
-import { byForm } from '../test/form.ts';
+import { byLevel } from '../test/levels/level.ts';
 
 const LEVELS_MS = [1000, 2000, 3000, 5000];
 const FIRST_RETRY_LEVEL = 3;
@@ -154,6 +154,6 @@ test('every message appears where and when the model says, and no other', async 
         expect(lateMs.filter((ms) => ms < 0 || ms > LATE_MS_MAX)).toEqual([]);
       }),
     ),
-    { numRuns: byForm({ quick: 15, gate: 40, search: 100 }), seed: 1 },
+    { numRuns: byLevel({ quick: 15, gate: 40, search: 100 }), seed: 1 },
   );
 }, 240_000);

@@ -7,7 +7,7 @@ import { DledgerCluster } from '../simulation/life/dledger-cluster.ts';
 import { type Fields, GroupClient } from '../simulation/life/group-client.ts';
 import type { Host } from '../simulation/mod.ts';
 import { pullHeader } from '../test/fakes/broker-world.ts';
-import { byForm, firstSeed } from '../test/form.ts';
+import { byLevel, firstSeed } from '../test/levels/level.ts';
 
 const SETTINGS = ['enableLmq=true', 'flushDiskType=SYNC_FLUSH', 'cleanFileForciblyEnable=false'];
 const CHECKPOINT_MS = 12_000;
@@ -52,7 +52,7 @@ const ends = {
 const cases = modes.flatMap((mode) =>
   Object.entries(ends).flatMap(([how, end], index) => {
     const isCheap = mode.size === 1;
-    const length = byForm({
+    const length = byLevel({
       quick: isCheap ? 1 : 0,
       gate: isCheap ? 2 : Number(index === 1),
       search: isCheap ? 16 : 2,
@@ -125,7 +125,7 @@ const faults = [
   { how: 'two full ones restart, one is lost', full: [0, 1, 2], lost: 1, restart: [2, 0] },
   { how: 'all restart and two disks are full', full: [0, 1], restart: [2, 1, 0] },
   { how: 'one is full and the master is lost', full: [1], lost: 0, restart: [] },
-].slice(0, byForm({ quick: 0, gate: 1, release: 6 }));
+].slice(0, byLevel({ quick: 0, gate: 1, release: 6 }));
 
 test.each(modes.slice(1).flatMap((mode) => faults.map((fault) => ({ ...mode, ...fault }))))(
   '$mode goes on: $how',

@@ -2,14 +2,14 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { logStates } from '../protocol/mod.ts';
-import { byForm } from '../test/form.ts';
+import { byLevel } from '../test/levels/level.ts';
 import { NO_GROUP } from './broker-groups.ts';
 import type { BrokerGroup } from './commands.ts';
 import { chooseSafely, commandFor, isFencing } from './election-rules.ts';
 import { type Heartbeat, heartbeatOf } from './live-brokers.ts';
 
 const CONFIRMED = 100;
-const numRuns = byForm({ quick: 1000, gate: 3000, search: 300_000 });
+const numRuns = byLevel({ quick: 1000, gate: 3000, search: 300_000 });
 
 /** The term of broker 1 has ended. */
 function groupOf(size: number, hasServed = true): BrokerGroup {

@@ -23,7 +23,7 @@ import {
   withTeams,
   withTenants,
 } from '../test/fakes/dashboard/teams.ts';
-import { byForm } from '../test/form.ts';
+import { byLevel } from '../test/levels/level.ts';
 import { Jobs } from './actions/jobs.ts';
 import { apiErrorOf } from './api/api-error.ts';
 import { ROLES } from './api/roles.ts';
@@ -40,7 +40,7 @@ const LISTS =
 
 const TEAM = ROLES.map((role): Grant => ({ role, names: ['teama-*', 'R*', 'S*', 'r*'] }));
 /** For each route. */
-const CALLS_MAX = byForm({ quick: 40, gate: 40, release: Infinity });
+const CALLS_MAX = byLevel({ quick: 40, gate: 40, release: Infinity });
 const EVERYBODY = new Person('kim', [{ role: 'admin' }]);
 const ROUTES = allRoutes(() => undefined as never);
 
@@ -364,7 +364,7 @@ const COLLISIONS = GROUP_STATES.flatMap((state) =>
   (['closed', 'open'] as const).map((kind) => [state, kind] as const),
 );
 
-test.each(spread(COLLISIONS, byForm({ quick: 1, gate: 3, release: Infinity })))(
+test.each(spread(COLLISIONS, byLevel({ quick: 1, gate: 3, release: Infinity })))(
   'retries stay with their %s group if their name also fits team A (%s cluster)',
   (state, kind) =>
     withTeams(kind === 'open', async (teams) => {

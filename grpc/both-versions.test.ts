@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ApiClient } from '../simulation/clients/api-client.ts';
 import { Simulation } from '../simulation/mod.ts';
-import { runsOf } from '../test/form.ts';
+import { runsOf } from '../test/levels/level.ts';
 import { BODY_BYTES_MAX } from './fixtures/http-service.ts';
 import { RawClient } from './fixtures/raw-client.ts';
 import { Service } from './fixtures/service.ts';

@@ -2,7 +2,7 @@ import { gzipSync } from 'node:zlib';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { simulated } from '../simulation/mod.ts';
-import { runsOf } from '../test/form.ts';
+import { runsOf } from '../test/levels/level.ts';
 import { OPENING, RawClient } from './fixtures/raw-client.ts';
 import { Service } from './fixtures/service.ts';
 import {

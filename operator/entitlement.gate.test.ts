@@ -5,7 +5,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { DirectAdmin } from '../client/mod.ts';
-import { byForm } from '../test/form.ts';
+import { byLevel } from '../test/levels/level.ts';
 import { allowing, teamObject } from '../test/tenants/team-objects.ts';
 import { TenantWorld } from '../test/tenants/tenant-world.ts';
 import { consumerGroupReconciler } from './consumergroup/reconciler.ts';
@@ -161,6 +161,6 @@ function play(edits: readonly Edit[]): Promise<void> {
 
 test('no credentials of a namespace reach a tenant that does not list it', () =>
   fc.assert(fc.property(fc.array(someEdit, { minLength: 8, maxLength: 8 }), play), {
-    numRuns: byForm({ quick: 1, gate: 5, search: 300 }),
+    numRuns: byLevel({ quick: 1, gate: 5, search: 300 }),
     endOnFailure: true,
   }));

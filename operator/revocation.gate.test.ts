@@ -1,6 +1,6 @@
 /** Every state of a User that is older than its Tenant, with every way to take its rights away. */
 import { expect, test } from 'vitest';
-import { isAtLeast } from '../test/form.ts';
+import { isAtLeast } from '../test/levels/level.ts';
 import { allowing, teamObject } from '../test/tenants/team-objects.ts';
 import { TenantWorld } from '../test/tenants/tenant-world.ts';
 import { consumerGroupReconciler } from './consumergroup/reconciler.ts';

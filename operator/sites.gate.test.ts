@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { expect, test } from 'vitest';
 import { connect, readLosses, resendLoss, switchOver } from '../admin/mod.ts';
 import { API_VERSION } from '../manifest/mod.ts';
-import { byForm } from '../test/form.ts';
+import { byLevel } from '../test/levels/level.ts';
 import { type OperatedSite, OperatedSites } from '../test/sites/operated-sites.ts';
 import { resources } from './kube/mod.ts';
 import { allReconcilers } from './main.ts';
@@ -169,7 +169,7 @@ test('groups follow the primary, also after a switchover, and none goes because 
     await sites.settle(east);
     await sites.switchTo(west);
     west.down = /main-1|nameserver/;
-    await sites.pass(byForm({ quick: 4, gate: 4, search: 80 }));
+    await sites.pass(byLevel({ quick: 4, gate: 4, search: 80 }));
     expect([east.groups.length, west.groups.length]).toEqual([2, 2]);
     west.down = undefined;
 

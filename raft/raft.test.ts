@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { Prng } from '../simulation/core/prng.ts';
 import { replay, slices } from '../simulation/seeds.ts';
 import { type Defect, RaftGroup } from '../test/fakes/raft-group.ts';
-import { firstSeed, isSearch } from '../test/form.ts';
+import { firstSeed, isSearch } from '../test/levels/level.ts';
 
 const STEPS = 1500;
 

@@ -2,13 +2,13 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { encodeCommand, nameServerRequests } from '../protocol/mod.ts';
 import type { Connection, ConnectionEvents, Runtime } from '../runtime/mod.ts';
-import { byForm } from '../test/form.ts';
+import { byLevel } from '../test/levels/level.ts';
 import { usedBufferBytes } from '../test/used-memory.ts';
 import { toCommand } from './command-to-send.ts';
 import { dispatcher } from './dispatcher.ts';
 import { RemotingServer } from './server.ts';
 
-const FRAMES = byForm({ quick: 20_000, gate: 30_000, search: 1_000_000 });
+const FRAMES = byLevel({ quick: 20_000, gate: 30_000, search: 1_000_000 });
 const FRAMES_A_STREAM = 2;
 const HERE = { host: '127.0.0.1', port: 1 };
 

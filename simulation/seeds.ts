@@ -5,15 +5,15 @@
  * The seeds of one test run in slices, so that a slow machine reports progress and no test grows
  * with the number of seeds.
  */
-import { type ByForm, byForm, firstSeed, form } from '../test/form.ts';
+import { type ByLevel, byLevel, firstSeed, level } from '../test/levels/level.ts';
 
-export function seeds(counts: ByForm<number>): number[] {
-  const length = Number(process.env['SEEDS'] ?? byForm(counts));
+export function seeds(counts: ByLevel<number>): number[] {
+  const length = Number(process.env['SEEDS'] ?? byLevel(counts));
   return Array.from({ length }, (_, index) => firstSeed + index);
 }
 
 /** The same in slices of at most `size`, each with a name. */
-export function slices(counts: ByForm<number>, size: number): [string, number[]][] {
+export function slices(counts: ByLevel<number>, size: number): [string, number[]][] {
   const all = seeds(counts);
   return Array.from({ length: Math.ceil(all.length / size) }, (_, index) => {
     const slice = all.slice(index * size, (index + 1) * size);
@@ -23,7 +23,7 @@ export function slices(counts: ByForm<number>, size: number): [string, number[]]
 
 /** How to see a failure again. */
 export function replay(seed: number): string {
-  return `replay: GANTRY_FORM=${form} SEED=${seed} SEEDS=1 npm run test:simulation`;
+  return `replay: GANTRY_LEVEL=${level} SEED=${seed} SEEDS=1 npm run test:simulation`;
 }
 
 /** Reads a list such as `7,20-29`. */

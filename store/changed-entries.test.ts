@@ -2,12 +2,12 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type DecodedRecord, decodeRecords, javaHash } from '../protocol/mod.ts';
-import { byForm } from '../test/form.ts';
+import { byLevel } from '../test/levels/level.ts';
 import { DrivenStore, FOLDER } from '../test/stores/driven-store.ts';
 import { firstFrom, QueueQuery, QueueRead } from './mod.ts';
 import type { TopicRetentions } from './reading/topic-retention.ts';
 
-const numRuns = byForm({ quick: 4, gate: 12, search: 1000 });
+const numRuns = byLevel({ quick: 4, gate: 12, search: 1000 });
 const FILE_ENTRIES = 10;
 const MESSAGES = 32;
 /** The messages before it were in the first file of the log. */

@@ -14,7 +14,7 @@ import { NAME_SERVER } from '../simulation/clusters/specs.ts';
 import { ADMIN } from './cluster/spec.ts';
 import type { ClosedCluster } from './fakes/closed-cluster.ts';
 import { withClosedCluster } from './fakes/closed-cluster.ts';
-import { byForm } from './form.ts';
+import { byLevel } from './levels/level.ts';
 import type { Decisions } from './teams/places.ts';
 import { Application } from './teams/team.ts';
 
@@ -118,7 +118,7 @@ test('teams with colliding names can retry, and read only their own messages, in
   return fc.assert(property, {
     seed: 1,
     endOnFailure: true,
-    numRuns: byForm({ quick: 1, gate: 8, search: 40 }),
+    numRuns: byLevel({ quick: 1, gate: 8, search: 40 }),
   });
 });
 

@@ -4,7 +4,7 @@ import { TOPIC_ATTRIBUTES } from '../broker/mod.ts';
 import { GROUP_ATTRIBUTES } from '../protocol/bodies/mod.ts';
 import { brokerRequests } from '../protocol/mod.ts';
 import { withClosedCluster } from './fakes/closed-cluster.ts';
-import { byForm, form } from './form.ts';
+import { byLevel, level } from './levels/level.ts';
 import { OF_GROUPS, OF_TOPICS } from './teams/places.ts';
 import { decide, remotingTemplate, requireDecidedMembers } from './teams/requests.ts';
 import { addTeam, BROKER_SETTINGS, FEATURES } from './teams/team.ts';
@@ -40,8 +40,8 @@ test.for(TEAMS)(
     withClosedCluster(OPTIONS, async (cluster) => {
       const trial = new Trial(cluster, add);
       await trial.run(
-        byForm({ quick: ['plain'], gate: ALL }),
-        byForm({ quick: [], gate: ['plain', 'recall'], release: ALL }),
+        byLevel({ quick: ['plain'], gate: ALL }),
+        byLevel({ quick: [], gate: ['plain', 'recall'], release: ALL }),
       );
       const { attempts, findings, listings, places, unserved } = trial;
       void annotate(JSON.stringify({ attempts, places: places.size, ownRequests: unserved.size }));
@@ -50,7 +50,7 @@ test.for(TEAMS)(
       expect.soft([...listings]).toEqual(['GET_ALL_TOPIC_LIST_FROM_NAMESERVER']);
       // Some requests are served only with a feature that the quick level leaves out.
       const isExpected = (name: string) =>
-        form !== 'quick' || !/lite|parent|recall|transaction|half/i.test(name);
+        level !== 'quick' || !/lite|parent|recall|transaction|half/i.test(name);
       expect([...unserved].filter(([name, refusal]) => refusal && isExpected(name))).toEqual([]);
     }),
 );

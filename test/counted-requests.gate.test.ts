@@ -9,7 +9,7 @@ import { NAME_SERVER } from '../simulation/clusters/specs.ts';
 import { ADMIN } from './cluster/spec.ts';
 import type { ClosedCluster } from './fakes/closed-cluster.ts';
 import { withClosedCluster } from './fakes/closed-cluster.ts';
-import { byForm } from './form.ts';
+import { byLevel } from './levels/level.ts';
 import { isForTeams } from './teams/requests.ts';
 import { Application, addTeam, BROKER_SETTINGS, FEATURES } from './teams/team.ts';
 
@@ -49,7 +49,7 @@ test(
       let rate = 1;
       // A changed quota starts with its full credit.
       const renew = () => limit(cluster, { sendBytes: ++rate, receiveBytes: rate });
-      for (const feature of byForm({
+      for (const feature of byLevel({
         quick: SOME,
         gate: Object.keys(FEATURES),
       })) {

@@ -2,13 +2,13 @@
 import { expect, test } from 'vitest';
 import { brokerStats, topicConfig } from '../protocol/bodies/mod.ts';
 import { RECORD, SYS_FLAG } from '../protocol/mod.ts';
-import { byForm, form } from './form.ts';
 import { type Outcome, samplesOf, tryInput } from './fuzz/parser.ts';
 import { requireParser } from './fuzz/targets.ts';
+import { byLevel, level } from './levels/level.ts';
 
 type Input = string | ((sample: Buffer) => Buffer | string);
 
-const MANY = byForm({ quick: 1000, gate: 200_000, search: 1_000_000 });
+const MANY = byLevel({ quick: 1000, gate: 200_000, search: 1_000_000 });
 const DEEP = '['.repeat(10_000) + ']'.repeat(10_000);
 const DEEP_KEYS = `${'{'.repeat(40)}a${'}'.repeat(40)}`;
 const DEEP_BLOCKS = `a:\n ${'- '.repeat(8000)}b\nc: d`;
@@ -93,7 +93,7 @@ const findings: readonly (readonly [parser: string, what: string, Outcome, Input
 ];
 
 /** The other targets take long to load. */
-const tried = findings.filter(([name]) => form !== 'quick' || /^(?:frames|json|raft)/.test(name));
+const tried = findings.filter(([name]) => level !== 'quick' || /^(?:frames|json|raft)/.test(name));
 
 test.each(tried)('%s: %s gets a %s', async (name, _what, outcome, input) => {
   const parser = await requireParser(name);

@@ -3,16 +3,16 @@ import { setImmediate } from 'node:timers/promises';
 import { runInNewContext } from 'node:vm';
 import { afterAll, expect, test } from 'vitest';
 import { Prng } from '../simulation/mod.ts';
-import { form } from './form.ts';
 import { type Parser, samplesOf, textParser, tryInput } from './fuzz/parser.ts';
 import { Probes } from './fuzz/probes.ts';
 import { type Finding, Search } from './fuzz/search.ts';
 import { SeededThread, tryMany } from './fuzz/seeded.ts';
 import { requireTarget, targets } from './fuzz/targets.ts';
+import { level } from './levels/level.ts';
 import { usedBufferBytes } from './used-memory.ts';
 
 const names =
-  form === 'quick'
+  level === 'quick'
     ? ['frames', 'filters', 'properties', 'batches', 'hpack', 'protobuf']
     : Object.keys(targets);
 
@@ -59,7 +59,7 @@ const USES = [
   ['in use', 'Too much memory'],
 ];
 
-test.each(form === 'quick' ? [] : USES)('many buffers that are %s: %s', async (use, outcome) => {
+test.each(level === 'quick' ? [] : USES)('many buffers that are %s: %s', async (use, outcome) => {
   const kept: Buffer[] = [];
   const parser = textParser(async () => {
     // The first reading always keeps them, as a late collector would.

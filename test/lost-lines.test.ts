@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { brokerSchema } from '../broker/mod.ts';
 import { ConfigError, loadConfig } from '../config/mod.ts';
-import { byForm, firstSeed } from './form.ts';
+import { byLevel, firstSeed } from './levels/level.ts';
 
 const host = { name: 'm', address: '127.0.0.1', homeFolder: '/home', environment: {} };
 const load = (text: string | Uint8Array) =>
@@ -66,7 +66,7 @@ test('a damaged file that asks for protection gives it, or is refused', async ()
   });
   await fc.assert(property, {
     seed: firstSeed,
-    numRuns: byForm({ quick: 500, gate: 3000, search: 30_000 }),
+    numRuns: byLevel({ quick: 500, gate: 3000, search: 30_000 }),
   });
   expect(outcomes).toEqual(new Set(['protected', 'refused']));
 });

@@ -18,7 +18,7 @@ import { ADMIN, SERVERS } from './cluster/spec.ts';
 import type { ClosedCluster } from './fakes/closed-cluster.ts';
 import { withClosedCluster } from './fakes/closed-cluster.ts';
 import { FakeInvocation } from './fakes/invocation.ts';
-import { byForm, firstSeed } from './form.ts';
+import { byLevel, firstSeed } from './levels/level.ts';
 import { Scratch } from './processes/scratch.ts';
 
 const LIMITS = { connectTimeoutMs: 3000, callTimeoutMs: 5000, connectionsMax: 1 };
@@ -235,7 +235,7 @@ test('a user changes its own password, also if the copy comes before the command
   }));
 
 const seeds = Array.from(
-  { length: byForm({ quick: 1, gate: 2, search: 60 }) },
+  { length: byLevel({ quick: 1, gate: 2, search: 60 }) },
   (_, at) => firstSeed + at,
 );
 
@@ -260,7 +260,7 @@ test.each(seeds)('groups agree after crashes, restores, new disks and failovers:
         await it.sleep(6000);
       },
     ];
-    for (let step = byForm({ quick: 3, gate: 12, search: 20 }); step >= 0; step--) {
+    for (let step = byLevel({ quick: 3, gate: 12, search: 20 }); step >= 0; step--) {
       await prng.pick(faults)(prng.pick(hosts));
       for (let count = 0; count < 4; count++) {
         const host = prng.pick([it.masterHost, ...hosts.filter(({ isRunning }) => isRunning)]);
@@ -292,7 +292,7 @@ test.each(seeds)('older users reach groups that begin while others are down: see
       expect(await usersAt(it, host), host.name).toEqual(expected);
       await expect(it.users.users(addressOf(host))).rejects.toThrow('Cannot sign in');
     };
-    for (let step = byForm({ quick: 2, gate: 6, search: 10 }); step > 0; step--) {
+    for (let step = byLevel({ quick: 2, gate: 6, search: 10 }); step > 0; step--) {
       const down = prng.below(3) === 0 ? [...hosts] : [prng.pick(hosts)];
       for (const host of down) host.crash();
       const added = await it.startGroup(`g${hosts.length}`, OLD);

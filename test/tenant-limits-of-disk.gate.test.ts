@@ -5,7 +5,7 @@
 import { expect, test, vi } from 'vitest';
 import { decodeRecords, HALF_TOPIC, popRetryTopic } from '../protocol/mod.ts';
 import { Simulation } from '../simulation/mod.ts';
-import { byForm, firstSeed } from './form.ts';
+import { byLevel, firstSeed } from './levels/level.ts';
 import { REFUSAL, WAYS, World } from './teams/small-disks.ts';
 import { Application } from './teams/team.ts';
 
@@ -14,7 +14,7 @@ const NAMES = Object.keys(WAYS);
 const SEED_OF_WAITING_KEYS = 249_276_980;
 const SEEDS = [
   SEED_OF_WAITING_KEYS,
-  ...Array.from({ length: byForm({ quick: 1, gate: 1, search: 32 }) }, (_, n) => firstSeed + n),
+  ...Array.from({ length: byLevel({ quick: 1, gate: 1, search: 32 }) }, (_, n) => firstSeed + n),
 ];
 
 test.each(SEEDS)('a greedy tenant takes nothing from a quiet one: seed %i', (seed) =>

@@ -6,7 +6,7 @@ import type { Host } from '../../simulation/host.ts';
 import { type Site } from '../../test/cluster/spec.ts';
 import type { SitePair } from '../../test/fakes/site-pair.ts';
 import { startSites } from '../../test/fakes/site-pair.ts';
-import { byForm } from '../../test/form.ts';
+import { byLevel } from '../../test/levels/level.ts';
 import { readLosses, resendLoss } from './lost-messages.ts';
 import { applyPromotion, previewPromotion } from './take-over.ts';
 
@@ -32,7 +32,7 @@ const AT_STANDBY: readonly {
 const PLANS = [0, 1, 2].flatMap((switchovers) =>
   [2, 1].flatMap((brokers) => AT_STANDBY.map((way) => ({ switchovers, brokers, ...way }))),
 );
-const EVERY = byForm({ quick: 20, gate: 12, release: 1 });
+const EVERY = byLevel({ quick: 20, gate: 12, release: 1 });
 
 function addGroup(pair: SitePair, site: Site, brokers: number, asStandby: boolean): void {
   const names = [NEW, `${NEW}2`].slice(0, brokers);

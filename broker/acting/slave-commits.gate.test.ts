@@ -5,7 +5,7 @@ import { MASTER, SLAVE } from '../../simulation/clusters/acting-pair.ts';
 import { STORE } from '../../simulation/clusters/servers.ts';
 import type { ActingWorld } from '../../test/fakes/acting-world.ts';
 import { QUEUE, withActingPair } from '../../test/fakes/acting-world.ts';
-import { runsOf } from '../../test/form.ts';
+import { runsOf } from '../../test/levels/level.ts';
 import { replace } from '../../test/planted-defects.ts';
 import { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import { Replicas } from '../replication/replicas.ts';

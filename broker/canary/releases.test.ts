@@ -3,10 +3,10 @@ import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts
 import { singleBroker } from '../../simulation/clusters/specs.ts';
 import { GroupClient } from '../../simulation/life/group-client.ts';
 import { CanaryModel } from '../../simulation/life/models/canary-model.ts';
-import { byForm, firstSeed } from '../../test/form.ts';
+import { byLevel, firstSeed } from '../../test/levels/level.ts';
 
 const seeds = Array.from(
-  { length: byForm({ quick: 1, gate: 6, search: 300 }) },
+  { length: byLevel({ quick: 1, gate: 6, search: 300 }) },
   (_, at) => firstSeed + at,
 );
 

@@ -5,7 +5,7 @@ import { decodeRecords, SCHEDULE_TOPIC } from '../../protocol/mod.ts';
 import { GroupClient } from '../../simulation/life/group-client.ts';
 import { Simulation } from '../../simulation/mod.ts';
 import { brokerConfig, STORE } from '../../test/fakes/broker-world.ts';
-import { byForm } from '../../test/form.ts';
+import { byLevel } from '../../test/levels/level.ts';
 import { type Broker, startBroker } from '../mod.ts';
 import { DelayService } from './delay-service.ts';
 
@@ -137,7 +137,7 @@ test.each<[string, Partial<Case>]>([
 );
 
 test('no changed bit in a level makes a message lost, early or late', async () => {
-  const numRuns = byForm({ quick: 2, gate: 25, search: 250 });
+  const numRuns = byLevel({ quick: 2, gate: 25, search: 250 });
   await fc.assert(fc.property(anyCase, check), { numRuns });
 });
 

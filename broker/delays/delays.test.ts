@@ -11,7 +11,7 @@ import {
   sendHeader,
   withBroker,
 } from '../../test/fakes/broker-world.ts';
-import { byForm } from '../../test/form.ts';
+import { byLevel } from '../../test/levels/level.ts';
 import { delayLevelsOf, dueTimeOf } from '../options/delay-levels.ts';
 import { DelayProgress } from './delay-progress.ts';
 import { ElapsedDelay } from './elapsed-delay.ts';
@@ -113,7 +113,7 @@ test('a changed byte in the queue of a level makes no message early or late', as
       expect((await records(world)).map((record) => String(record.body))).toEqual(['a', 'b']);
     }),
   );
-  const numRuns = byForm({ quick: 2, gate: 8, search: 150 });
+  const numRuns = byLevel({ quick: 2, gate: 8, search: 150 });
   await fc.assert(property, { numRuns, examples: [[[12, 7]], [[13, 0]]] });
 });
 

@@ -8,7 +8,7 @@ import { replaceFile } from '../../runtime/mod.ts';
 import { liveWholeLife } from '../../simulation/life/life.ts';
 import { brokerConfig, sendHeader } from '../../test/fakes/broker-world.ts';
 import { DledgerWorld } from '../../test/fakes/dledger-world.ts';
-import { form } from '../../test/form.ts';
+import { level } from '../../test/levels/level.ts';
 import { replace } from '../../test/planted-defects.ts';
 import { brokerSchema } from '../config.ts';
 import { startBroker } from '../main.ts';
@@ -340,7 +340,7 @@ test('a preferred broker whose log nobody can copy leaves the group to the other
   expect(group.hasLogged('Too few brokers copy the log')).toBe(true);
   expect(group.master.name).not.toBe(preferred.name);
   expect(await group.send('goes on')).toBe(1);
-  if (form === 'quick') return;
+  if (level === 'quick') return;
   await group.simulation.run(300_000);
   expect(group.master.name).toBe(preferred.name);
 });

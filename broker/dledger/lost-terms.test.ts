@@ -8,7 +8,7 @@ import { decodeRecords } from '../../protocol/mod.ts';
 import { DledgerCluster } from '../../simulation/life/dledger-cluster.ts';
 import { GroupClient, pullOf } from '../../simulation/life/group-client.ts';
 import type { Host } from '../../simulation/mod.ts';
-import { byForm, firstSeed } from '../../test/form.ts';
+import { byLevel, firstSeed } from '../../test/levels/level.ts';
 
 const EPOCH_FILE = '/data/store/epochFileCheckpoint';
 /** It is longer than two pages, so that its start and its end can be damaged separately. */
@@ -41,7 +41,7 @@ const situations = Object.keys(DAMAGES).flatMap((damage) =>
     .filter(([third]) => third !== 'with a new disk' || hasSecondCopy(damage))
     .map(([third, awayMs]) => ({ damage, third, awayMs })),
 );
-const cases = Array.from({ length: byForm({ quick: 1, gate: 2, search: 10 }) }).flatMap(
+const cases = Array.from({ length: byLevel({ quick: 1, gate: 2, search: 10 }) }).flatMap(
   (_, index) => situations.map((situation) => ({ ...situation, seed: firstSeed + index })),
 );
 

@@ -4,7 +4,7 @@ import { HALF_TOPIC, responseCodes } from '../../protocol/mod.ts';
 import { ASYNC, ONE_CONTROLLER } from '../../simulation/life/cluster.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { Group } from '../../test/fakes/group-world.ts';
-import { isAtLeast } from '../../test/form.ts';
+import { isAtLeast } from '../../test/levels/level.ts';
 
 /**
  * A group with several log files that were read, on disks whose usage `fill` sets in percent. `starts` is where the

@@ -9,7 +9,7 @@ import { GROUP, LOG_FILE_BYTES } from '../../simulation/life/cluster.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { pullHeader } from '../../test/fakes/broker-world.ts';
 import { Group } from '../../test/fakes/group-world.ts';
-import { byForm, firstSeed } from '../../test/form.ts';
+import { byLevel, firstSeed } from '../../test/levels/level.ts';
 
 const MODES = ['controllers', 'dledger'] as const;
 /** These name a damaged record. `old` is before the checkpoint, and `uncopied` is only in that log. */
@@ -24,7 +24,7 @@ const anyDefects = fc
   .array(fc.constantFrom(...DEFECTS), { minLength: 3, maxLength: 3 })
   .filter((all) => !all.slice(0, 2).includes('stale') && !all.slice(1).includes('uncopied'));
 const anyCase = fc.tuple(fc.constantFrom(...MODES), anyDefects, fc.boolean());
-const numRuns = byForm({ quick: 1, gate: 6, search: 300 });
+const numRuns = byLevel({ quick: 1, gate: 6, search: 300 });
 const known = MODES.flatMap((mode): Case[] => [
   [mode, ['message', 'message', 'message'], false],
   [mode, ['noEpochs', 'message', 'stale'], false],
@@ -35,7 +35,7 @@ const known = MODES.flatMap((mode): Case[] => [
 ]);
 
 test.each([
-  ...known.slice(0, byForm({ quick: 1, gate: Infinity })),
+  ...known.slice(0, byLevel({ quick: 1, gate: Infinity })),
   ...(await fc.sample(anyCase, { numRuns, seed: firstSeed })),
 ])('with %s, the stores %j lose nothing (one is late: %s)', async (mode, defects, isLate) => {
   const group = new Group(1, undefined, []);
@@ -92,9 +92,9 @@ knownLosses.push(
 );
 
 test.each([
-  ...knownLosses.slice(0, byForm({ quick: 1, gate: Infinity })),
+  ...knownLosses.slice(0, byLevel({ quick: 1, gate: Infinity })),
   ...(await fc.sample(anyLosses, {
-    numRuns: byForm({ quick: 0, gate: 1, search: 300 }),
+    numRuns: byLevel({ quick: 0, gate: 1, search: 300 }),
     seed: firstSeed,
   })),
 ])('with %s, stores without %j lose nothing (the last is %j)', async (...losses) => {

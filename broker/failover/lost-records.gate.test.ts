@@ -15,7 +15,7 @@ import {
 import { DledgerCluster } from '../../simulation/life/dledger-cluster.ts';
 import { GroupClient, pullOf } from '../../simulation/life/group-client.ts';
 import { type Host, Prng } from '../../simulation/mod.ts';
-import { byForm, firstSeed } from '../../test/form.ts';
+import { byLevel, firstSeed } from '../../test/levels/level.ts';
 
 interface LogRange {
   readonly from: number;
@@ -30,12 +30,13 @@ const MODES = {
   dledger: (seed: number) => new DledgerCluster(seed),
 };
 
-const cases = Array.from({ length: byForm({ quick: 1, gate: 1, release: 4, search: 60 }) }).flatMap(
-  (_, index) =>
-    Object.keys(MODES).map((mode) => ({
-      mode: mode as keyof typeof MODES,
-      seed: firstSeed + index,
-    })),
+const cases = Array.from({
+  length: byLevel({ quick: 1, gate: 1, release: 4, search: 60 }),
+}).flatMap((_, index) =>
+  Object.keys(MODES).map((mode) => ({
+    mode: mode as keyof typeof MODES,
+    seed: firstSeed + index,
+  })),
 );
 
 /** A group with two epochs in its first log file, and a second file. */

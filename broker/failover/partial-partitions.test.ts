@@ -3,10 +3,10 @@ import { expect, test } from 'vitest';
 import { quorumOf } from '../../simulation/life/cluster.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { Group } from '../../test/fakes/group-world.ts';
-import { byForm, firstSeed } from '../../test/form.ts';
+import { byLevel, firstSeed } from '../../test/levels/level.ts';
 
 const SERVE_MS = 12_000;
-const length = byForm({ quick: 2, gate: 6, search: 60 });
+const length = byLevel({ quick: 2, gate: 6, search: 60 });
 const seeds = Array.from({ length }, (_, index) => firstSeed + index);
 
 test.each(seeds)('a majority serves, whatever other links fail: seed %i', async (seed) => {

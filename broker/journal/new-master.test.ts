@@ -7,7 +7,7 @@ import { STORE } from '../../simulation/clusters/servers.ts';
 import { ASYNC, GROUP } from '../../simulation/life/cluster.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { Group } from '../../test/fakes/group-world.ts';
-import { byForm, firstSeed } from '../../test/form.ts';
+import { byLevel, firstSeed } from '../../test/levels/level.ts';
 import { replace } from '../../test/planted-defects.ts';
 import { MetadataJournal } from './journal.ts';
 
@@ -32,7 +32,7 @@ const all = WAYS.flatMap((way) =>
 );
 const drawn = await fc.sample(fc.constantFrom(...all), { numRuns: 1, seed: firstSeed });
 
-test.each(byForm({ quick: known.slice(0, 1), gate: [...known, ...drawn], search: all }))(
+test.each(byLevel({ quick: known.slice(0, 1), gate: [...known, ...drawn], search: all }))(
   'a new master (%s) has the other changes if %s is %s, and its copy is %s',
   async (way, damaged, damage, copy) => {
     const group = await groupOf(way, 2);

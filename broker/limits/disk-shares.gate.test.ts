@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isAtLeast } from '../../test/form.ts';
+import { isAtLeast } from '../../test/levels/level.ts';
 import { REFUSAL, WAYS, World } from '../../test/teams/small-disks.ts';
 
 const group = `alpha-${'n'.repeat(100)}`;

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { topicConfigTable } from '../../protocol/bodies/mod.ts';
 import { type Runtime, readText, replaceFile, sleep } from '../../runtime/mod.ts';
 import { Simulation, simulated } from '../../simulation/mod.ts';
-import { byForm } from '../../test/form.ts';
+import { byLevel } from '../../test/levels/level.ts';
 import type { StoredTopics } from '../topics/topic.ts';
 import { newTopic } from '../topics/topic-config.ts';
 import { Topics } from '../topics/topics.ts';
@@ -136,7 +136,7 @@ test('no changed byte in the lines changes the table, and lines without a checks
       return open(runtime);
     };
     const namesOf = (table: Topics) => [...table.toBody().topicConfigTable.keys()].join();
-    for (let at = 0; at < text.length; at += byForm({ quick: 23, gate: 5, release: 1 })) {
+    for (let at = 0; at < text.length; at += byLevel({ quick: 23, gate: 5, release: 1 })) {
       const changed = Buffer.from(text).fill(text.charCodeAt(at) ^ 2, at, at + 1);
       expect(namesOf(openWith(changed).topics), `byte ${at}`).toBe(namesOf(topics));
     }

@@ -11,7 +11,7 @@ import { MESSAGE_MODELS, RunningConsumer } from '../../simulation/life/running-c
 import { type Site } from '../../test/cluster/spec.ts';
 import type { SitePair } from '../../test/fakes/site-pair.ts';
 import { startSites } from '../../test/fakes/site-pair.ts';
-import { byForm, firstSeed } from '../../test/form.ts';
+import { byLevel, firstSeed } from '../../test/levels/level.ts';
 
 const HOUR_MS = 3_600_000;
 const LIGHT = ['enableLmq=true', 'enableMultiDispatch=true'];
@@ -130,7 +130,7 @@ async function playDisaster(sites: Sites, prng: Prng, consumers: readonly Runnin
 }
 
 const seeds = Array.from(
-  { length: byForm({ quick: 1, gate: 5, search: 100 }) },
+  { length: byLevel({ quick: 1, gate: 5, search: 100 }) },
   (_, index) => firstSeed + index,
 );
 

@@ -4,7 +4,7 @@ import { CLIENT_ID } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
 import { Prng } from '../../simulation/core/prng.ts';
 import { Simulation } from '../../simulation/mod.ts';
-import { firstSeed, runsOf } from '../../test/form.ts';
+import { firstSeed, runsOf } from '../../test/levels/level.ts';
 import { ConsumerOffsets } from './consumer-offsets.ts';
 import { LostOffsets, type LostOffsetsParts } from './lost-offsets.ts';
 

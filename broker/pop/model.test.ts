@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 import { assert, expect, test } from 'vitest';
 import type { PoppedMessage } from '../../simulation/mod.ts';
 import { type PopWorld, withPop } from '../../test/fakes/pop-world.ts';
-import { byForm } from '../../test/form.ts';
+import { byLevel } from '../../test/levels/level.ts';
 
 /** Time passes in whole ticks. Invisible times end between two, so that the model is exact. */
 const TICK_MS = 20_000;
@@ -89,6 +89,6 @@ test('pops, acknowledgements, changes and restarts follow the model', { timeout:
         await expect(model.wait()).resolves.toBeUndefined();
       }),
     ),
-    { numRuns: byForm({ quick: 4, gate: 10, search: 100 }) },
+    { numRuns: byLevel({ quick: 4, gate: 10, search: 100 }) },
   ),
 );

@@ -11,7 +11,7 @@ import {
 } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { BROKER_AT, pullHeader, sendHeader, withBroker } from '../../test/fakes/broker-world.ts';
-import { runsOf } from '../../test/form.ts';
+import { runsOf } from '../../test/levels/level.ts';
 import { KnownTerms } from './known-terms.ts';
 import { PullTerms } from './pull-terms.ts';
 

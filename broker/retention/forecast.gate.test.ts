@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { sendHeader } from '../../test/fakes/broker-world.ts';
 import { FILE_BYTES, SmallDisk } from '../../test/fakes/small-disk.ts';
-import { firstSeed, runsOf } from '../../test/form.ts';
+import { firstSeed, runsOf } from '../../test/levels/level.ts';
 import { type DiskState, forecastOf, type Sample } from './forecast.ts';
 
 const BODY = Buffer.alloc(20_000, 'x');

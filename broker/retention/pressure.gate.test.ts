@@ -8,7 +8,7 @@ import { pullHeader, sendHeader } from '../../test/fakes/broker-world.ts';
 import { ordersHeader, popClientOf } from '../../test/fakes/pop-world.ts';
 import { FILE_BYTES, SmallDisk } from '../../test/fakes/small-disk.ts';
 import { CheckedProducer, COMMIT, PREPARED } from '../../test/fakes/transaction-requests.ts';
-import { firstSeed, runsOf } from '../../test/form.ts';
+import { firstSeed, runsOf } from '../../test/levels/level.ts';
 
 const KINDS = ['plain', 'timer', 'sameTime', 'level', 'transaction'] as const;
 type Kind = (typeof KINDS)[number];

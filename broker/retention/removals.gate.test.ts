@@ -9,7 +9,7 @@ import { GroupClient } from '../../simulation/life/group-client.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { QUEUE, withActingPair } from '../../test/fakes/acting-world.ts';
 import { Group } from '../../test/fakes/group-world.ts';
-import { byForm, firstSeed } from '../../test/form.ts';
+import { byLevel, firstSeed } from '../../test/levels/level.ts';
 
 const DAY_MS = 86_400_000;
 /** Files can go only after a checkpoint. */
@@ -59,7 +59,7 @@ const mishaps: readonly ((group: Cluster, replica: Host) => unknown)[] = [
 ];
 
 const seeds = Array.from(
-  { length: byForm({ quick: 1, gate: 4, search: 60 }) },
+  { length: byLevel({ quick: 1, gate: 4, search: 60 }) },
   (_, at) => firstSeed + at,
 );
 

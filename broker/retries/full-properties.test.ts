@@ -12,7 +12,7 @@ import {
 } from '../../protocol/mod.ts';
 import { pullHeader, sendHeader } from '../../test/fakes/broker-world.ts';
 import { type PopWorld, withPop } from '../../test/fakes/pop-world.ts';
-import { byForm } from '../../test/form.ts';
+import { byLevel } from '../../test/levels/level.ts';
 import { storeUnchecked } from '../../test/stores/unchecked-message.ts';
 
 const [SENT_MAX, STORED_MAX] = [30_720, 32_767];
@@ -75,7 +75,7 @@ const journeys = fc.record({
   first: fc.constantFrom<Record<string, string>>({}, { DELAY: '1' }, { TIMER_DELAY_SEC: '1' }),
   path: fc.array(fc.constantFrom(...Object.values(stages)), { minLength: 2, maxLength: 4 }),
 });
-const numRuns = byForm({ quick: 3, gate: 15, search: 100 });
+const numRuns = byLevel({ quick: 3, gate: 15, search: 100 });
 
 test('an accepted message keeps all its properties in every stage', async () => {
   const check = fc.property(journeys, ({ eachBytes, first, path }) =>

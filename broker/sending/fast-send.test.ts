@@ -21,7 +21,7 @@ import {
   sendHeader,
   withBroker,
 } from '../../test/fakes/broker-world.ts';
-import { runsOf } from '../../test/form.ts';
+import { runsOf } from '../../test/levels/level.ts';
 
 const { SEND_BATCH_MESSAGE, SEND_MESSAGE_V2, PULL_MESSAGE } = brokerRequests;
 

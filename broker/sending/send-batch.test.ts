@@ -6,7 +6,7 @@ import type { ServerConnection } from '../../remoting/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import { Simulation } from '../../simulation/mod.ts';
 import { brokerConfig, sendHeader } from '../../test/fakes/broker-world.ts';
-import { byForm } from '../../test/form.ts';
+import { byLevel } from '../../test/levels/level.ts';
 import { type BrokerParts, openParts } from '../composition/components.ts';
 import { newTopic } from '../topics/topic-config.ts';
 import { sendHandlers } from './send.ts';
@@ -84,7 +84,7 @@ test('a batch is stored completely or not at all, wherever the disk becomes full
         expect(partly, `${stored} of ${alone.length} and ${items.length}`).toBe(false);
       },
     ),
-    { numRuns: byForm({ quick: 15, gate: 30, search: 200 }) },
+    { numRuns: byLevel({ quick: 15, gate: 30, search: 200 }) },
   );
 });
 

@@ -9,12 +9,12 @@ import { serversOf } from '../../test/cluster/running-cluster.ts';
 import { type Site } from '../../test/cluster/spec.ts';
 import type { SitePair } from '../../test/fakes/site-pair.ts';
 import { startSites } from '../../test/fakes/site-pair.ts';
-import { byForm, firstSeed } from '../../test/form.ts';
+import { byLevel, firstSeed } from '../../test/levels/level.ts';
 
 const BACKUPS = ['backupEndpoint=s3', 'backupId=one', 'backupSchedule=*/2 * * * * *'];
 const RESTORE = ['restoreEndpoint=s3', 'restoreCluster=DefaultCluster', 'restoreGroup=a'];
 const DISKS = ['empty', 'backup', 'own, older', 'of the other site'] as const;
-const SEEDS = byForm({ quick: 1, gate: 4, search: 200 });
+const SEEDS = byLevel({ quick: 1, gate: 4, search: 200 });
 
 class Story {
   /** What must stay on some disk. */

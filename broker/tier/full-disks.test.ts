@@ -1,6 +1,6 @@
 /** Only an upload frees a full disk, so an upload must need no room and little time. */
 import { expect, test } from 'vitest';
-import { isAtLeast } from '../../test/form.ts';
+import { isAtLeast } from '../../test/levels/level.ts';
 import { TIERED, TierWorld } from '../../test/s3/tier-world.ts';
 
 const MIB = 1024 * 1024;

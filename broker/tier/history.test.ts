@@ -5,14 +5,14 @@ import type { TieredFile } from '../../protocol/bodies/mod.ts';
 import { decodeRecords, encodeRecord } from '../../protocol/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import { Simulation } from '../../simulation/mod.ts';
-import { byForm } from '../../test/form.ts';
+import { byLevel } from '../../test/levels/level.ts';
 import { MemoryBucket } from '../../test/s3/memory-bucket.ts';
 import { layOutTable, pageOf, queueKey, topicKey } from './directory.ts';
 import { uploadFile } from './file-upload.ts';
 import { History } from './history.ts';
 import { BlockFile, RecordSorter, viewed } from './record-sorter.ts';
 
-const numRuns = byForm({ quick: 6, gate: 20, search: 2000 });
+const numRuns = byLevel({ quick: 6, gate: 20, search: 2000 });
 const HOST = { address: Buffer.alloc(4), port: 0 };
 
 function recordOf(place: Record<'logOffset' | 'queueId' | 'queueOffset', number>, bytes: number) {

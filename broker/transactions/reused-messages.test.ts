@@ -13,7 +13,7 @@ import {
   sendHalfWithKey,
   textsIn,
 } from '../../test/fakes/transaction-requests.ts';
-import { runsOf } from '../../test/form.ts';
+import { runsOf } from '../../test/levels/level.ts';
 
 interface Send {
   readonly pauseMs: number;

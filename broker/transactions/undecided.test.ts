@@ -16,7 +16,7 @@ import {
   textsIn,
   UNKNOWN,
 } from '../../test/fakes/transaction-requests.ts';
-import { runsOf } from '../../test/form.ts';
+import { runsOf } from '../../test/levels/level.ts';
 
 const [MINUTE_MS, HOUR_MS] = [60_000, 3_600_000];
 const QUICK = ['transactionTimeOut=1000', 'transactionCheckInterval=2000'];

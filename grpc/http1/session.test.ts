@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { sleep } from '../../runtime/mod.ts';
 import { ApiClient, type ApiResponse } from '../../simulation/clients/api-client.ts';
 import { Simulation } from '../../simulation/mod.ts';
-import { runsOf } from '../../test/form.ts';
+import { runsOf } from '../../test/levels/level.ts';
 import { BODY_BYTES_MAX, EchoService } from '../fixtures/http-service.ts';
 import { Service } from '../fixtures/service.ts';
 import { cut } from '../fixtures/wire.ts';

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { runsOf } from '../../test/form.ts';
+import { runsOf } from '../../test/levels/level.ts';
 import { childrenOf } from './cluster-children.ts';
 import { type ComponentManifest, type Kind, kinds } from './kinds.ts';
 import type { RocketMQCluster } from './rocketmq-cluster.ts';

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { sleep } from '../../runtime/mod.ts';
 import { simulated } from '../../simulation/mod.ts';
 import { BROKER, slowBroker } from '../../test/fakes/operator/slow-broker.ts';
-import { runsOf } from '../../test/form.ts';
+import { runsOf } from '../../test/levels/level.ts';
 import { AnswerTimeouts } from './answer-timeouts.ts';
 import { liveAccess } from './live-access.ts';
 

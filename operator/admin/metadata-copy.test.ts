@@ -2,12 +2,12 @@ import { expect, test } from 'vitest';
 import { DirectAdmin, newGroupConfig } from '../../client/mod.ts';
 import { BROKER_A, BROKER_B } from '../../simulation/clusters/specs.ts';
 import { withAdminWorld } from '../../test/fakes/admin-world.ts';
-import { byForm } from '../../test/form.ts';
+import { byLevel } from '../../test/levels/level.ts';
 import { copyGroups } from './metadata-copy.ts';
 
 const LIMITS = { connectTimeoutMs: 1000, callTimeoutMs: 5000, connectionsMax: 4 };
 /** 7,500 groups with long names have more than 4 MiB. */
-const COUNT = byForm({ quick: 10, gate: 7500 });
+const COUNT = byLevel({ quick: 10, gate: 7500 });
 
 test('groups are copied although they exceed one request, and one has a name too long for a new group', () =>
   withAdminWorld(2, async ({ runtime }) => {

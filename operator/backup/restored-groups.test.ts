@@ -8,7 +8,7 @@ import { API_VERSION, type BrokerSetStatus, parseRoleFile } from '../../manifest
 import { KubeContext } from '../../test/fakes/operator/kube-context.ts';
 import { playSet } from '../../test/fakes/operator/played-sets.ts';
 import { BROKER_KEYS } from '../../test/fakes/operator/scaled-cluster.ts';
-import { byForm } from '../../test/form.ts';
+import { byLevel } from '../../test/levels/level.ts';
 import { type Backup, backupsOf, chooseBackups } from '../../test/s3/listed-backups.ts';
 import { brokerSetReconciler } from '../brokerset/reconciler.ts';
 import { type KubeObject, resources } from '../kube/mod.ts';
@@ -152,7 +152,7 @@ test('whatever the count, each group of the backups is restored unless it is ret
         expect(shown()).toEqual(before);
       },
     ),
-    { numRuns: byForm({ quick: 8, gate: 15, search: 300 }) },
+    { numRuns: byLevel({ quick: 8, gate: 15, search: 300 }) },
   ));
 
 const TWO_SETS = ['main-0', 'main-1', 'logs-0', 'logs-1'].flatMap((it) => backupsOf(`shop-${it}`));

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { runsOf } from '../../test/form.ts';
+import { runsOf } from '../../test/levels/level.ts';
 import { exampleClaim, exampleStatefulSet, NOW_MS } from '../workload/fixtures/facts.ts';
 import { type Group, type Member, reconciled } from './fixtures/replicated.ts';
 

@@ -9,7 +9,7 @@ import {
   readObject,
   withSafeDefaults,
 } from '../../manifest/mod.ts';
-import { runsOf } from '../../test/form.ts';
+import { runsOf } from '../../test/levels/level.ts';
 import type { GivenSecurity, LiveChild } from './components.ts';
 import { withHeldListeners } from './held-listeners.ts';
 import { nextSteps } from './security-steps.ts';

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { childrenOf, type RocketMQCluster, readObject } from '../../manifest/mod.ts';
-import { runsOf } from '../../test/form.ts';
+import { runsOf } from '../../test/levels/level.ts';
 import type { GivenSecurity, LiveChild } from './components.ts';
 import { findSecurityPatch } from './leaving-sets.ts';
 import { nextSteps } from './security-steps.ts';

@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { ClusterStatus } from '../../manifest/mod.ts';
 import { KubeContext } from '../../test/fakes/operator/kube-context.ts';
-import { runsOf } from '../../test/form.ts';
+import { runsOf } from '../../test/levels/level.ts';
 import { type KubeObject, type Resource, resources } from '../kube/mod.ts';
 import type { LiveComponent } from './components.ts';
 import { clusterReconciler } from './reconciler.ts';

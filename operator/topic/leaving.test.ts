@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { runsOf } from '../../test/form.ts';
+import { runsOf } from '../../test/levels/level.ts';
 import type { TopicContents, TopicSettings } from '../admin/mod.ts';
 import { type LeavingBroker, type LeavingFacts, planLeaving } from './leaving.ts';
 

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { runsOf } from '../../test/form.ts';
+import { runsOf } from '../../test/levels/level.ts';
 import { consumerOffsetTable } from '../bodies/mod.ts';
 import { type JsonObject, parseLenient, printJson, printLegacy } from './json.ts';
 import { splitTable } from './json-split.ts';

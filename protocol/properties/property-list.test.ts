@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { runsOf } from '../../test/form.ts';
+import { runsOf } from '../../test/levels/level.ts';
 import { parseProperties } from './properties.ts';
 import { PropertyList } from './property-list.ts';
 import { PropertyNames } from './property-names.ts';

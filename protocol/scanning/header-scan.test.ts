@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { runsOf } from '../../test/form.ts';
+import { runsOf } from '../../test/levels/level.ts';
 import { type Command, decodeCommand, encodeCommand, NO_BODY } from '../frames/command.ts';
 import { MalformedFrame } from '../frames/command-header.ts';
 import { quoteJson } from '../json/json-quote.ts';

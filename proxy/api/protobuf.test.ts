@@ -2,7 +2,7 @@ import { loadSync, type ServiceDefinition } from '@grpc/proto-loader';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { MalformedFrame, WireWriter } from '../../protocol/mod.ts';
-import { runsOf } from '../../test/form.ts';
+import { runsOf } from '../../test/levels/level.ts';
 import { calls } from './calls.ts';
 import type { MessageCodec, Written } from './protobuf.ts';
 import { CODE } from './status.ts';

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
-import { byForm } from '../../test/form.ts';
+import { byLevel } from '../../test/levels/level.ts';
 import { Trials } from './trials.ts';
 
-const GROUPS = byForm({ quick: 6, gate: 6, release: 100 });
+const GROUPS = byLevel({ quick: 6, gate: 6, release: 100 });
 
 test(`${GROUPS} groups serve again within seconds after each trial`, async () => {
   const figures = new Map<string, number>();
   await new Trials(
-    { groups: GROUPS, realGroups: byForm({ quick: 3, gate: 3, release: 10 }), brokerSettings: [] },
+    { groups: GROUPS, realGroups: byLevel({ quick: 3, gate: 3, release: 10 }), brokerSettings: [] },
     (figure, value) => figures.set(figure, value),
   ).run();
   expect(figures.get('s until the routes are whole after all name servers restart')).toBeLessThan(

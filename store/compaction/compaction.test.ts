@@ -3,7 +3,7 @@ import { expect, test, vi } from 'vitest';
 import { decodeRecords, parseProperties } from '../../protocol/mod.ts';
 import { assert, readBytes, replaceFile, sleep } from '../../runtime/mod.ts';
 import type { Host } from '../../simulation/mod.ts';
-import { byForm, firstSeed } from '../../test/form.ts';
+import { byLevel, firstSeed } from '../../test/levels/level.ts';
 import { DrivenStore, FOLDER } from '../../test/stores/driven-store.ts';
 import { logOffset } from '../log/offsets.ts';
 import { QueueQuery, QueueRead } from '../reading/queue-reader.ts';
@@ -109,7 +109,7 @@ test('a kill or a power cut at any step of copying and compacting loses no key',
   isChanging = false;
   expect(driven.store.compaction.counts.compactions).toBe(compactions + 1);
   expect(snapshots.length).toBeGreaterThan(50);
-  const step = byForm({ quick: 11, gate: 1 });
+  const step = byLevel({ quick: 11, gate: 1 });
   for (const [index, snapshot] of snapshots.entries()) {
     for (const isPowerCut of index % step === 0 ? [false, true] : []) {
       const next = new Keys(index);
@@ -174,11 +174,11 @@ test.each(['stop', 'kill'])('no key is lost by a changed unit or state after a %
   });
   const digits = String(host.readFile(`${FOLDER}/${STATE}`)).matchAll(/(?<=End":)\d/g);
   const numbers = Array.from(digits, ({ index }) => [`${FOLDER}/${STATE}`, index] as const);
-  const places = [...units, ...numbers].slice(-byForm({ quick: 4, gate: 15, release: 999 }));
+  const places = [...units, ...numbers].slice(-byLevel({ quick: 4, gate: 15, release: 999 }));
   for (const [path, at] of places) {
     const next = new Keys();
     next.driven.host.replaceDisk(host.snapshot());
-    const bit = byForm({ quick: 0, gate: 0, search: simulation.prng.below(8) });
+    const bit = byLevel({ quick: 0, gate: 0, search: simulation.prng.below(8) });
     next.driven.host.flipBit(path, at, bit);
     await next.open();
     const what = `${path}, byte ${at}, bit ${bit}`;
@@ -203,7 +203,7 @@ test.each(['kill', 'close'] as const)(
   async (end) => {
     for (
       let seed = firstSeed;
-      seed < firstSeed + byForm({ quick: 6, gate: 12, search: 1000 });
+      seed < firstSeed + byLevel({ quick: 6, gate: 12, search: 1000 });
       seed++
     ) {
       const keys = await new Keys(seed, { hasCopies: true }).open();

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { byForm } from '../../test/form.ts';
+import { byLevel } from '../../test/levels/level.ts';
 import { DrivenStore, FOLDER } from '../../test/stores/driven-store.ts';
 import { findMismatches } from '../mismatches.ts';
 import { hasSeveralLogFolders } from './log-folders.ts';
@@ -153,7 +153,7 @@ test('a disk that is not mounted is noticed, also if no checkpoint knows its fil
 });
 
 test('a power failure loses no synced message and leaves no gap, also during removals', async () => {
-  for (let seed = 1; seed <= byForm({ quick: 10, gate: 40, search: 1000 }); seed++) {
+  for (let seed = 1; seed <= byLevel({ quick: 10, gate: 40, search: 1000 }); seed++) {
     const driven = drivenWith({ ...TWO, reservedHours: 0, checkpointIntervalMs: 50 }, seed);
     await driven.open();
     for (let round = 0; round < 3; round++) {

@@ -2,7 +2,7 @@ import { crc32 } from 'node:zlib';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decodeRecord, PROPERTIES_BYTES_MAX, SEAL_BYTES, viewOf } from '../../protocol/mod.ts';
-import { byForm } from '../../test/form.ts';
+import { byLevel } from '../../test/levels/level.ts';
 import { DrivenStore, type Message } from '../../test/stores/driven-store.ts';
 import { KeptRecord } from '../compaction/kept-record.ts';
 import { LOST_BYTE } from './leftovers.ts';
@@ -55,7 +55,7 @@ test.each([0, 48])('any changed byte is noticed, with a header of %d bytes', asy
       });
     expect([...bytes.keys()].filter(isMissed)).toEqual([]);
   });
-  await fc.assert(property, { numRuns: byForm({ quick: 15, gate: 60, search: 5000 }) });
+  await fc.assert(property, { numRuns: byLevel({ quick: 15, gate: 60, search: 5000 }) });
 });
 
 test('a record whose end was unreadable and has been overwritten is noticed', async () => {
@@ -66,7 +66,7 @@ test('a record whose end was unreadable and has been overwritten is noticed', as
       isIntact(Buffer.from(bytes).fill(LOST_BYTE, from), driven.output.logOffset);
     expect([...bytes.keys()].filter(isMissed)).toEqual([]);
   });
-  await fc.assert(property, { numRuns: byForm({ quick: 15, gate: 60, search: 1000 }) });
+  await fc.assert(property, { numRuns: byLevel({ quick: 15, gate: 60, search: 1000 }) });
 });
 
 test('a record of any size ends with the checksum that RocketMQ expects', async () => {

@@ -1,7 +1,7 @@
 /** Queues are written in the background while the store changes them in other ways. */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { byForm } from '../../test/form.ts';
+import { byLevel } from '../../test/levels/level.ts';
 import { DrivenStore, FOLDER } from '../../test/stores/driven-store.ts';
 import { logOffset } from '../log/offsets.ts';
 
@@ -78,7 +78,7 @@ test('queues and index have exactly the messages of the log, after cuts and cras
     { passMs: 80 },
     { cut: 0 },
   ] as const;
-  const numRuns = byForm({ quick: 8, gate: 60, search: 1500 });
+  const numRuns = byLevel({ quick: 8, gate: 60, search: 1500 });
   await fc.assert(property, { numRuns, examples: [[[...interrupted], 1_879_048_062]] });
 });
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { byForm } from '../../test/form.ts';
+import { byLevel } from '../../test/levels/level.ts';
 import { DrivenStore, FOLDER } from '../../test/stores/driven-store.ts';
 
 const FIRST_FILE = `orders/0/${'0'.repeat(20)}`;
@@ -16,7 +16,7 @@ async function scan(driven: DrivenStore): Promise<void> {
 
 /** The bytes of log offset, size and hash. */
 const places = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 16, 17, 18, 19];
-const bits = byForm({ quick: [0], gate: [0, 7], release: [0, 1, 2, 3, 4, 5, 6, 7] });
+const bits = byLevel({ quick: [0], gate: [0, 7], release: [0, 1, 2, 3, 4, 5, 6, 7] });
 
 test.each([
   ['consumequeue', 20],

@@ -1,7 +1,7 @@
 /** An index that is lost and built anew while the store serves. */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { byForm } from '../../test/form.ts';
+import { byLevel } from '../../test/levels/level.ts';
 import { DrivenStore } from '../../test/stores/driven-store.ts';
 
 const keyed = (key: string) => ({ body: key.padEnd(300, '.'), properties: { KEYS: key } });
@@ -76,7 +76,7 @@ test('however often the process or the machine dies, the index becomes complete'
       expect(driven.store.missingFromIndex).toBe(0);
       expect(missing(driven)).toEqual([]);
     }),
-    { numRuns: byForm({ quick: 8, gate: 25, search: 1000 }), seed: 5 },
+    { numRuns: byLevel({ quick: 8, gate: 25, search: 1000 }), seed: 5 },
   );
 });
 

@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { SEAL_BYTES, viewOf } from '../../protocol/mod.ts';
 import { DiskError } from '../../runtime/mod.ts';
-import { byForm } from '../../test/form.ts';
+import { byLevel } from '../../test/levels/level.ts';
 import { DrivenStore, FOLDER } from '../../test/stores/driven-store.ts';
 import { PAGE_BYTES } from '../files/segments.ts';
 import { BLANK_BYTES } from '../log/entry-layout.ts';
@@ -11,7 +11,7 @@ import type { LogOffset } from '../log/offsets.ts';
 import type { StoreOptions } from '../store-options.ts';
 
 const FILE_BYTES = 8192;
-const numRuns = byForm({ quick: 8, gate: 40, search: 3000 });
+const numRuns = byLevel({ quick: 8, gate: 40, search: 3000 });
 const NO_ANSWER = (): Promise<undefined> => new Promise(() => undefined);
 const pathOf = (offset: number): string =>
   `${FOLDER}/commitlog/${String(offset - (offset % FILE_BYTES)).padStart(20, '0')}`;

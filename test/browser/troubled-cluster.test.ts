@@ -5,7 +5,7 @@ import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Producer } from '../../client/mod.ts';
 import { ownVersion } from '../../command/mod.ts';
-import { byForm } from '../form.ts';
+import { byLevel } from '../levels/level.ts';
 import { startTroubledCluster, type TroubledCluster } from './troubled-cluster.ts';
 import { launchChromium, Viewer } from './viewer.ts';
 
@@ -331,7 +331,7 @@ const LOOKS = [
   ['zh-CN', 'light'],
 ] as const;
 
-test.each(LOOKS.slice(0, byForm({ quick: 1, gate: 1, release: 4 })))(
+test.each(LOOKS.slice(0, byLevel({ quick: 1, gate: 1, release: 4 })))(
   'no page has a barrier in %s, %s',
   async (locale, colorScheme) => {
     await using viewer = await Viewer.at(browser, cluster.url, { locale, colorScheme });

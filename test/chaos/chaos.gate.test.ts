@@ -9,7 +9,7 @@ import { kill } from '../cluster/faults.ts';
 import { Namespaces } from '../cluster/namespaces.ts';
 import type { ProcessFault } from '../cluster/process-faults.ts';
 import { brokersOf } from '../cluster/target.ts';
-import { byForm } from '../form.ts';
+import { byLevel } from '../levels/level.ts';
 import { type Campaign, needsNamespaces, play, type Result, type Strike } from './campaign.ts';
 import { promised } from './outcome.ts';
 import { table } from './table.ts';
@@ -80,7 +80,7 @@ function isOverLimit({ trial, elections, replacedMs, settledMs }: Strike): boole
   );
 }
 
-const plan = byForm<() => Campaign[] | Promise<Campaign[]>>({
+const plan = byLevel<() => Campaign[] | Promise<Campaign[]>>({
   quick: () => [few],
   gate: () => [few],
   release: () => [few, oneOfDledger],
@@ -102,7 +102,7 @@ test.each((await plan()).map((campaign) => [campaign.name, campaign] as const))(
   STRIKES * STRIKE_MS + 300_000,
 );
 
-test.each(byForm({ quick: [], gate: [], release: ['all messages removed'] }))(
+test.each(byLevel({ quick: [], gate: [], release: ['all messages removed'] }))(
   'the checker and the models notice a loss: %s',
   async (name) => {
     const trials = [{ fault: 'broker group killed', stopsService: true }] as const;

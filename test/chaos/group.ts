@@ -4,7 +4,7 @@ import { Prng } from '../../simulation/core/prng.ts';
 import type { ProcessCluster } from '../cluster/process-cluster.ts';
 import { brokerCountOf, type ClusterSpec, type GroupSpec } from '../cluster/spec.ts';
 import type { Target } from '../cluster/target.ts';
-import { firstSeed } from '../form.ts';
+import { firstSeed } from '../levels/level.ts';
 
 export const GROUP = 'broker-a';
 

@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { MessageKinds, OUTCOME_MS, SHORT_WAITS } from '../../simulation/clients/message-kinds.ts';
 import { ProcessCluster } from '../cluster/process-cluster.ts';
-import { isSearch } from '../form.ts';
+import { isSearch } from '../levels/level.ts';
 import { GROUP, specOf } from './group.ts';
 
 const KILLS = isSearch ? Number(process.env['GANTRY_KILLS'] ?? 100) : 5;

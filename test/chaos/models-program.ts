@@ -12,7 +12,7 @@ import { AdminModel } from '../../simulation/life/models/admin-model.ts';
 import { LockModel } from '../../simulation/life/models/lock-model.ts';
 import { MessageModel } from '../../simulation/life/models/message-model.ts';
 import { streams } from '../../simulation/life/models/streams.ts';
-import { isSearch } from '../form.ts';
+import { isSearch } from '../levels/level.ts';
 import type { Counts } from './models.ts';
 
 /** Quiet tenants are checked this often. */

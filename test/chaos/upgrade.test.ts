@@ -1,6 +1,6 @@
 /** A broker that has just become a group of three keeps all it acknowledged when its master fails. */
 import { afterAll, expect, test } from 'vitest';
-import { isSearch } from '../form.ts';
+import { isSearch } from '../levels/level.ts';
 import { type Outcome, promised } from './outcome.ts';
 import { upgrade } from './upgrade.ts';
 

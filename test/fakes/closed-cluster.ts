@@ -18,7 +18,7 @@ import { NAME_SERVER, singleBroker } from '../../simulation/clusters/specs.ts';
 import type { Host } from '../../simulation/host.ts';
 import { WITH_USERS } from '../cluster/layout.ts';
 import { ADMIN, type ClusterSpec, type Settings } from '../cluster/spec.ts';
-import { isSearch } from '../form.ts';
+import { isSearch } from '../levels/level.ts';
 import { writeServerFiles } from './certificates.ts';
 
 /** How a password begins in the log. Its reader could test guesses of the servers' password. */

@@ -2,13 +2,13 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { Prng } from '../../simulation/mod.ts';
-import { byForm, firstSeed } from '../form.ts';
+import { byLevel, firstSeed } from '../levels/level.ts';
 import { mutate, tryEnlarged } from './mutations.ts';
 import { type Outcome, type Parser, resourceLimits, samplesOf, tryInput } from './parser.ts';
 
 /** For each parser, divided by its slowness. */
-const CHANGED = byForm({ quick: 30, gate: 50, search: 5000 });
-const ENLARGED = byForm({ quick: 3, gate: 6, search: 500 });
+const CHANGED = byLevel({ quick: 30, gate: 50, search: 5000 });
+const ENLARGED = byLevel({ quick: 3, gate: 6, search: 500 });
 const LARGE_BYTES = 60_000;
 
 export async function tryMany(parser: Parser, enlarged = ENLARGED): Promise<void> {

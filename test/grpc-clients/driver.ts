@@ -5,7 +5,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { homedir } from 'node:os';
 import { createInterface } from 'node:readline';
-import { isAtLeast } from '../form.ts';
+import { isAtLeast } from '../levels/level.ts';
 import { endLater } from '../processes/leftovers.ts';
 
 export const CACHE = `${process.env['GANTRY_PEER_CACHE'] ?? `${homedir()}/.cache/gantry-peer`}/grpc`;

@@ -5,7 +5,7 @@
 import { expect, test, vi } from 'vitest';
 import { ProcessCluster } from '../cluster/process-cluster.ts';
 import type { Settings } from '../cluster/spec.ts';
-import { isAtLeast, isSearch } from '../form.ts';
+import { isAtLeast, isSearch } from '../levels/level.ts';
 import { startBalancer } from './balancer.ts';
 import { Driver, LANGUAGES, type Language } from './driver.ts';
 import { LOW_LOAD, Load } from './load.ts';

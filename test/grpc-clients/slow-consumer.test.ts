@@ -1,12 +1,12 @@
 /**
  * A Java consumer holds many messages without acknowledging them: 100,000 with
- * GANTRY_FORM=search. None may be lost. The memory of proxy and broker is printed.
+ * GANTRY_LEVEL=search. None may be lost. The memory of proxy and broker is printed.
  */
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { Producer } from '../../client/mod.ts';
-import { isSearch } from '../form.ts';
+import { isSearch } from '../levels/level.ts';
 import { startBroker, startNameServer, startProxy } from '../processes/gantry.ts';
 import type { Running } from '../processes/running.ts';
 import { Scratch } from '../processes/scratch.ts';

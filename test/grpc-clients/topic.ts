@@ -1,8 +1,8 @@
 /** A new topic, a consumer group of the same name, and the clients that one driver has for them. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { vi } from 'vitest';
-import { isSearch } from '../form.ts';
 import { createTopic, pull } from '../java/pending.ts';
+import { isSearch } from '../levels/level.ts';
 import { Wire } from '../processes/wire.ts';
 import type { Delivery, Driver } from './driver.ts';
 

@@ -2,12 +2,12 @@
 import { readFileSync } from 'node:fs';
 import { createConnection } from 'node:net';
 import { expect, test } from 'vitest';
-import { byForm } from '../form.ts';
+import { byLevel } from '../levels/level.ts';
 import { startBroker } from '../processes/gantry.ts';
 import { Scratch } from '../processes/scratch.ts';
 import { frameOf, Wire } from '../processes/wire.ts';
 
-const FRAMES = byForm({ quick: 8_000, gate: 30_000, search: 1_000_000 });
+const FRAMES = byLevel({ quick: 8_000, gate: 30_000, search: 1_000_000 });
 /** Only a few, because the first malformed frame closes the connection and the rest is not read. */
 const FRAMES_PER_CONNECTION_MAX = 6;
 const ONEWAY = 2;

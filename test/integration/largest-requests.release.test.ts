@@ -17,7 +17,6 @@ import {
   operations,
   SERVICE_PATH,
 } from '../../proxy/mod.ts';
-import { byForm, isAtLeast, isSearch } from '../form.ts';
 import { jsonShapes, type Shape } from '../largest/json-shapes.ts';
 import { grpcShapes, httpShapes } from '../largest/proxy-shapes.ts';
 import {
@@ -29,18 +28,19 @@ import {
 } from '../largest/remoting-shapes.ts';
 import { OTHER_PORTS, type PORTS, type SmallCluster } from '../largest/small-cluster.ts';
 import { Trial } from '../largest/trial.ts';
+import { byLevel, isAtLeast, isSearch } from '../levels/level.ts';
 import { ROUTES } from '../processes/dashboard.ts';
 import { type Call, frameOf } from '../processes/wire.ts';
 import { SERVED, type Served } from '../servers/usual-requests.ts';
 
-const NEW_ENTRIES = byForm({ quick: 40, gate: 40, search: 10_000 });
+const NEW_ENTRIES = byLevel({ quick: 40, gate: 40, search: 10_000 });
 /** A read adds no entry, and one of the full tables takes long. */
-const READS = byForm({ quick: 40, gate: 40, search: 200 });
+const READS = byLevel({ quick: 40, gate: 40, search: 200 });
 const CHANGES: ReadonlySet<string> = new Set(['create', 'update', 'delete']);
 /** Up to 200 MB. Encoding more would stop this process for longer than it waits for an answer. */
 const ENTRIES_AT_ONCE = 1000;
 const ANSWER_MS = 60_000;
-const TEST_MS = byForm({ quick: 300_000, gate: 300_000, search: 3_600_000 });
+const TEST_MS = byLevel({ quick: 300_000, gate: 300_000, search: 3_600_000 });
 const ONEWAY = 2;
 const UNKNOWN_CODE = 9999;
 const TOO_LARGE = /^Cannot read the request: its (?:header|body) has/;

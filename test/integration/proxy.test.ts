@@ -8,7 +8,7 @@ import { expect, test } from 'vitest';
 import { memoryOf } from '../../bench/machine.ts';
 import { Producer } from '../../client/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
-import { byForm } from '../form.ts';
+import { byLevel } from '../levels/level.ts';
 import {
   gantry,
   optionFile,
@@ -205,7 +205,7 @@ test('bad input gets the right code, again and again, and memory does not grow',
     options,
   });
   using client = dial(8081);
-  const rounds = byForm({ quick: 45, gate: 90, search: 1500 });
+  const rounds = byLevel({ quick: 45, gate: 90, search: 1500 });
   const usedMiB: number[] = [];
   for (let round = 0; round < rounds; round++) {
     const codes = await Promise.all([

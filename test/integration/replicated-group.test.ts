@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
 import type { ClusterStatus } from '../../local/mod.ts';
-import { byForm } from '../form.ts';
+import { byLevel } from '../levels/level.ts';
 import { gantry } from '../processes/gantry.ts';
 import { Scratch } from '../processes/scratch.ts';
 
@@ -19,7 +19,7 @@ const GROUPS = {
   controllers: `controller: { replicas: 1 }\n  brokerSets: [{ ${SET} }]`,
   DLedger: `brokerSets: [{ ${SET}, election: DLedger }]`,
 };
-const KINDS = byForm<(keyof typeof GROUPS)[]>({
+const KINDS = byLevel<(keyof typeof GROUPS)[]>({
   quick: ['controllers'],
   gate: ['controllers', 'DLedger'],
 });

@@ -2,11 +2,11 @@
 import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { byForm, isSearch } from '../form.ts';
 import { check, describeViolations } from '../history/checker.ts';
 import type { EventOf } from '../history/events.ts';
 import { figuresOf, longestPauseMs } from '../history/figures.ts';
 import { ALL_KINDS, DELAY_MS, JavaClient } from '../history/java-client.ts';
+import { byLevel, isSearch } from '../levels/level.ts';
 import { gantry, optionFile, startBroker, startNameServer } from '../processes/gantry.ts';
 import { peer, startJavaBroker } from '../processes/java.ts';
 import type { Running } from '../processes/running.ts';
@@ -48,7 +48,7 @@ const nameServers = {
     return server;
   },
 };
-const kinds = byForm<(keyof typeof nameServers)[]>({
+const kinds = byLevel<(keyof typeof nameServers)[]>({
   quick: ['java'],
   gate: ['java'],
   release: ['java', 'gantry'],
@@ -108,7 +108,7 @@ const mixed = [
   ['gantry', 'java'],
 ] as const;
 
-test.each(byForm<readonly (typeof mixed)[number][]>({ quick: [], gate: [], release: mixed }))(
+test.each(byLevel<readonly (typeof mixed)[number][]>({ quick: [], gate: [], release: mixed }))(
   'a %s master returns to a %s slave that has passed messages on to a Java broker',
   async (master, slave) => {
     using scratch = new Scratch();

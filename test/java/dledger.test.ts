@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { decodeRecords } from '../../protocol/mod.ts';
-import { isAtLeast } from '../form.ts';
+import { isAtLeast } from '../levels/level.ts';
 import type { BrokerPlace } from '../processes/broker-process.ts';
 import { DledgerGroup } from '../processes/dledger-group.ts';
 import { startBroker } from '../processes/gantry.ts';

@@ -1,7 +1,7 @@
 /** The features of our client, and the survey of a cluster, against the Java servers. */
 import { expect, test } from 'vitest';
 import { Admin, Consumer, DirectAdmin, Producer, TransactionProducer } from '../../client/mod.ts';
-import { byForm } from '../form.ts';
+import { byLevel } from '../levels/level.ts';
 import { peer, startJavaBroker, startJavaNameServer } from '../processes/java.ts';
 import { Scratch } from '../processes/scratch.ts';
 import { surveyOf } from '../processes/survey.ts';
@@ -72,7 +72,7 @@ test('the Java broker delivers what is committed or checked, and matches the fil
   await expectBursts(admin);
 });
 
-const releases = byForm<readonly Release[]>({
+const releases = byLevel<readonly Release[]>({
   quick: ['5.5.1'],
   gate: ['5.5.1'],
   release: RELEASES,

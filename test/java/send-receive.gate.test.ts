@@ -1,7 +1,7 @@
 /** The acceptance programs of `clients/` against Gantry, through the unmodified Java client. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ProcessCluster } from '../cluster/process-cluster.ts';
-import { isAtLeast } from '../form.ts';
+import { isAtLeast } from '../levels/level.ts';
 import { peer } from '../processes/java.ts';
 import { JARS, type Release } from './releases.ts';
 

@@ -8,9 +8,9 @@ import {
   type TopicConfigAndQueueMapping,
   topicConfigAndQueueMapping,
 } from '../../protocol/bodies/mod.ts';
-import { isAtLeast } from '../form.ts';
 import { check, describeViolations } from '../history/checker.ts';
 import { JavaClient } from '../history/java-client.ts';
+import { isAtLeast } from '../levels/level.ts';
 import type { BrokerPlace, BrokerProcess } from '../processes/broker-process.ts';
 import { startBroker, startNameServer } from '../processes/gantry.ts';
 import { peer, startJavaBroker } from '../processes/java.ts';

@@ -5,7 +5,7 @@
 import { cpSync, mkdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
-import { isAtLeast } from '../form.ts';
+import { isAtLeast } from '../levels/level.ts';
 import type { BrokerPlace, BrokerProcess } from '../processes/broker-process.ts';
 import { startBroker } from '../processes/gantry.ts';
 import { peer, startJavaBroker } from '../processes/java.ts';

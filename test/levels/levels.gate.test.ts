@@ -1,18 +1,18 @@
 /** The rules of the levels, checked on what vitest really runs. */
 import { expect, test } from 'vitest';
 import { readTree } from '../../tools/tree.ts';
-import { forms } from '../form.ts';
+import { levels } from './level.ts';
 import { listSteps } from './steps.ts';
 import { listTestFiles } from './test-files.ts';
 
 const tree = readTree();
 const paths = tree.map(({ path }) => path).filter((path) => /\.test\.tsx?$/.test(path));
-const listed = forms.map(listTestFiles);
+const listed = levels.map(listTestFiles);
 const lowestLevelOf = (path: string) =>
-  forms[listed.findIndex((files) => files.some((file) => file.path === path))];
+  levels[listed.findIndex((files) => files.some((file) => file.path === path))];
 
 test('a release runs each test file exactly once', () => {
-  const steps = listSteps(listed[forms.indexOf('release')] ?? []);
+  const steps = listSteps(listed[levels.indexOf('release')] ?? []);
   const files = steps.flatMap(({ hasCommands, items }) => (hasCommands ? [] : items));
   expect(files.toSorted()).toEqual(paths.toSorted());
 });
@@ -51,7 +51,7 @@ test('nothing that chooses tests names a test file', () => {
 });
 
 test('no level switches an upper bound off', () => {
-  const unbounded = /toBeLessThan\w*\([^;]*Infinity|_(?:MS|MIB)\w* = (?:byForm|is)[^;]*Infinity/i;
-  const files = tree.filter(({ text }) => text.includes("/form.ts'") && unbounded.test(text));
+  const unbounded = /toBeLessThan\w*\([^;]*Infinity|_(?:MS|MIB)\w* = (?:byLevel|is)[^;]*Infinity/i;
+  const files = tree.filter(({ text }) => text.includes("/level.ts'") && unbounded.test(text));
   expect(files.map(({ path }) => path)).toEqual([]);
 });

@@ -6,7 +6,7 @@
  * project: a file with one is a long simulation, and must work with little processor time.
  */
 import { layers } from '../../tools/architecture.ts';
-import { type Form, forms } from '../form.ts';
+import { type Level, levels } from './level.ts';
 
 /** The projects that start other programs. */
 export const outside = {
@@ -17,7 +17,7 @@ export const outside = {
   'kubernetes-api': { folders: ['test/kubernetes/{with-api-server,campaigns}'], usual: 'release' },
   gitops: { folders: ['test/gitops'], usual: 'release' },
   'kubernetes-nodes': { folders: ['test/kubernetes/with-nodes'], usual: 'release' },
-} as const satisfies Record<string, { folders: readonly string[]; usual: Form }>;
+} as const satisfies Record<string, { folders: readonly string[]; usual: Level }>;
 
 export type Project = 'unit' | 'architecture' | 'simulation' | keyof typeof outside;
 
@@ -28,21 +28,21 @@ interface Patterns {
 
 const SOURCES = `{${layers.flat().join(',')},tools,bench}`;
 const ANY = '**/*.test.ts';
-const suffixed = (level: Form): string => `**/*.${level}.test.ts`;
+const suffixed = (level: Level): string => `**/*.${level}.test.ts`;
 
 /** The files of a project, from `quick` up to the level `highest`. */
-export function patternsOf(project: Project, highest: Form): Patterns {
-  const levels = forms.slice(0, forms.indexOf(highest) + 1);
-  const { include, exclude } = patternsIn(project, levels);
-  const higher = forms.slice(levels.length).map(suffixed);
+export function patternsOf(project: Project, highest: Level): Patterns {
+  const chosen = levels.slice(0, levels.indexOf(highest) + 1);
+  const { include, exclude } = patternsIn(project, chosen);
+  const higher = levels.slice(chosen.length).map(suffixed);
   return { include, exclude: [...exclude, ...higher, '**/node_modules/**'] };
 }
 
-function patternsIn(project: Project, levels: readonly Form[]): Patterns {
+function patternsIn(project: Project, chosen: readonly Level[]): Patterns {
   const elsewhere = Object.values(outside).flatMap(({ folders }) =>
     folders.map((it) => `${it}/**`),
   );
-  const withSuffix = forms.map(suffixed);
+  const withSuffix = levels.map(suffixed);
   if (project === 'unit') return { include: [`${SOURCES}/${ANY}`], exclude: withSuffix };
   if (project === 'architecture') {
     return { include: [`test/${ANY}`], exclude: [...withSuffix, ...elsewhere] };
@@ -52,6 +52,6 @@ function patternsIn(project: Project, levels: readonly Form[]): Patterns {
     return { include: [`simulation/${ANY}`, ...long], exclude: elsewhere };
   }
   const { folders, usual } = outside[project];
-  const files = levels.includes(usual) ? [ANY] : withSuffix;
+  const files = chosen.includes(usual) ? [ANY] : withSuffix;
   return { include: folders.flatMap((one) => files.map((it) => `${one}/${it}`)), exclude: [] };
 }

@@ -28,7 +28,7 @@ const steps = listSteps(listTestFiles('release'));
 const chosen = positionals.length > 0 ? positionals.map(requireStep) : steps;
 const isOpen = (step: Step): boolean => progress(step).open.length > 0;
 
-process.env['GANTRY_FORM'] = 'release';
+process.env['GANTRY_LEVEL'] = 'release';
 process.env['SEED'] = '1';
 delete process.env['SEEDS'];
 if (!values.table && chosen.some(isOpen)) await timed(ALL, runAll);

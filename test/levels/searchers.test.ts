@@ -14,7 +14,7 @@ test.each([
 ] as const)('%s takes only its files that depend on the seed or the level', (name, path) => {
   for (const turn of [0, 1]) {
     const command = searchers[name].command({ seed: 7, turn, seconds: 60 });
-    expect(command).toBe(`GANTRY_FORM=search SEED=7 npx vitest run --bail 1 ${path}`);
+    expect(command).toBe(`GANTRY_LEVEL=search SEED=7 npx vitest run --bail 1 ${path}`);
   }
 });
 

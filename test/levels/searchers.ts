@@ -38,7 +38,7 @@ export interface Searcher {
 
 export const SEEDS_APART = 100_000;
 
-const DRAWS = /from '(?:fast-check|[./\w]*\/(?:form|seeds|seeded|length)\.ts)'/;
+const DRAWS = /from '(?:fast-check|[./\w]*\/(?:level|seeds|seeded|length)\.ts)'/;
 const FAILED_TEST = /^ FAIL .*\n.*/gm;
 
 export function listSearchers(files: readonly TestFile[], seed: number) {
@@ -50,7 +50,7 @@ export function listSearchers(files: readonly TestFile[], seed: number) {
   const testsOf = (isOutside: boolean) => {
     const own = shuffled.filter(({ project }) => Object.hasOwn(outside, project) === isOutside);
     return ({ seed: first, turn }: Attempt): string =>
-      `GANTRY_FORM=search SEED=${first} npx vitest run --bail 1 ${pick(own, turn).path}`;
+      `GANTRY_LEVEL=search SEED=${first} npx vitest run --bail 1 ${pick(own, turn).path}`;
   };
   return {
     lives: {

@@ -3,7 +3,7 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { isAtLeast } from '../form.ts';
+import { isAtLeast } from '../levels/level.ts';
 import { Running } from '../processes/running.ts';
 import { Scratch } from '../processes/scratch.ts';
 import { cloneInto, ownPath, run } from './clone.ts';

@@ -15,13 +15,13 @@ import { ADMIN, SERVERS } from '../cluster/spec.ts';
 import type { ClosedCluster } from '../fakes/closed-cluster.ts';
 import { withClosedCluster } from '../fakes/closed-cluster.ts';
 import { metricsPageOf } from '../fakes/metrics-page.ts';
-import { byForm } from '../form.ts';
+import { byLevel } from '../levels/level.ts';
 import { grpcTemplate, httpTemplate, isForTeams, ownRequest } from '../teams/requests.ts';
 import { Application, BROKER_SETTINGS, FEATURES, WAIT_MS } from '../teams/team.ts';
 import { Extremes, NUMBERS, TEXTS } from './extremes.ts';
 import { addressOf, findLeader, SERVED, type Served, usualRequest } from './usual-requests.ts';
 
-const ROUNDS = byForm({ quick: 1, gate: 3, search: 15 });
+const ROUNDS = byLevel({ quick: 1, gate: 3, search: 15 });
 const OPTIONS = {
   controllerCount: 3,
   brokers: [...BROKER_SETTINGS, 'enablePropertyFilter=true', 'transactionCheckInterval=5000'],

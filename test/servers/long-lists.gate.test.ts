@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { ADMIN, SERVERS } from '../cluster/spec.ts';
 import type { ClosedCluster } from '../fakes/closed-cluster.ts';
 import { withClosedCluster } from '../fakes/closed-cluster.ts';
-import { isAtLeast } from '../form.ts';
+import { isAtLeast } from '../levels/level.ts';
 import { Application, BROKER_SETTINGS } from '../teams/team.ts';
 import { repeatItems } from './extremes.ts';
 import { addressOf, findLeader, SERVED, type Served, usualRequest } from './usual-requests.ts';

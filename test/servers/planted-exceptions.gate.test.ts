@@ -19,7 +19,7 @@ import type { ClosedCluster } from '../fakes/closed-cluster.ts';
 import { withClosedCluster } from '../fakes/closed-cluster.ts';
 import { metricsPageOf } from '../fakes/metrics-page.ts';
 import { PLANTED, plantBug, replaceMethod } from '../fakes/planted-bug.ts';
-import { isAtLeast } from '../form.ts';
+import { isAtLeast } from '../levels/level.ts';
 import { Application, BROKER_SETTINGS } from '../teams/team.ts';
 import { addressOf, findLeader, SERVED, type Served, usualRequest } from './usual-requests.ts';
 

@@ -13,7 +13,7 @@ import {
   ScaledCluster,
   textsIn,
 } from '../../../test/fakes/operator/scaled-cluster.ts';
-import { byForm, firstSeed, isAtLeast } from '../../../test/form.ts';
+import { byLevel, firstSeed, isAtLeast } from '../../../test/levels/level.ts';
 import { brokerSetReconciler } from '../reconciler.ts';
 
 const reconciler = brokerSetReconciler(BROKER_KEYS);
@@ -142,7 +142,7 @@ test.each(Object.entries(KINDS))(
         expect(it.running, it.said('DrainBlocked')).toEqual(['it-0']);
       }),
     );
-    const numRuns = byForm({ quick: 1, gate: name === 'POP' ? 2 : 1, search: 15 });
+    const numRuns = byLevel({ quick: 1, gate: name === 'POP' ? 2 : 1, search: 15 });
     await fc.assert(property, {
       numRuns,
       seed: firstSeed + name.length,

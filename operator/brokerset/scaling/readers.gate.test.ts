@@ -9,7 +9,7 @@ import {
   dying,
   ScaledCluster,
 } from '../../../test/fakes/operator/scaled-cluster.ts';
-import { form, isAtLeast } from '../../../test/form.ts';
+import { isAtLeast, level } from '../../../test/levels/level.ts';
 import { type KubeObject, resources } from '../../kube/mod.ts';
 import { topicReconciler } from '../../topic/reconciler.ts';
 import { brokerSetReconciler } from '../reconciler.ts';
@@ -160,7 +160,7 @@ const CASES: Record<string, (it: ScaledCluster) => Promise<void>> = {
   'a group that is deleted without its offsets holds up no drain': withDeletedGroup('false'),
 };
 
-test.each(Object.entries(CASES).slice(0, form === 'quick' ? 1 : undefined))('%s', (_name, body) =>
+test.each(Object.entries(CASES).slice(0, level === 'quick' ? 1 : undefined))('%s', (_name, body) =>
   ScaledCluster.run(isAtLeast('release') ? dying(reconciler) : reconciler, [], async (it) => {
     await body(it);
     expect(it.kube.events.join()).not.toContain('does not get the readers');
@@ -168,7 +168,7 @@ test.each(Object.entries(CASES).slice(0, form === 'quick' ? 1 : undefined))('%s'
 );
 
 test('a topic that moves off a leaving group keeps its readers in every queue', () =>
-  ScaledCluster.run(form === 'quick' ? reconciler : dying(reconciler), [], async (it) => {
+  ScaledCluster.run(level === 'quick' ? reconciler : dying(reconciler), [], async (it) => {
     await it.scale(2);
     const topic = { topic: 'orders', order: false, readQueues: 2, writeQueues: 2, perm: 6 };
     await it.access.putTopic(at('it-1'), { ...topic, attributes: {} });

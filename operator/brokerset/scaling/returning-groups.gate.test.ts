@@ -10,7 +10,7 @@ import {
   dying,
   ScaledCluster,
 } from '../../../test/fakes/operator/scaled-cluster.ts';
-import { form, isAtLeast } from '../../../test/form.ts';
+import { isAtLeast, level } from '../../../test/levels/level.ts';
 import { type KubeObject, resources } from '../../kube/mod.ts';
 import { brokerSetReconciler } from '../reconciler.ts';
 
@@ -315,7 +315,7 @@ const GATE_CASES: Record<string, (it: ScaledCluster) => Promise<void>> = {
   },
 };
 
-test.each(form === 'quick' ? [] : Object.entries(GATE_CASES))('%s', (_name, body) =>
+test.each(level === 'quick' ? [] : Object.entries(GATE_CASES))('%s', (_name, body) =>
   ScaledCluster.run(reconciler, KNOWN, async (it) => {
     await it.putTopic('orders');
     await body(it);

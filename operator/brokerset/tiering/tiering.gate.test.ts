@@ -4,7 +4,7 @@ import { DirectAdmin } from '../../../client/mod.ts';
 import { annotations } from '../../../manifest/mod.ts';
 import { sleep } from '../../../runtime/mod.ts';
 import { at, BROKER_KEYS, ScaledCluster } from '../../../test/fakes/operator/scaled-cluster.ts';
-import { isAtLeast } from '../../../test/form.ts';
+import { isAtLeast } from '../../../test/levels/level.ts';
 import { resources } from '../../kube/mod.ts';
 import { brokerSetReconciler } from '../reconciler.ts';
 

@@ -1,7 +1,7 @@
 /** A store goes from RocketMQ to Gantry and back, with all that `features.ts` leaves in it. */
 import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { isAtLeast } from '../../form.ts';
+import { isAtLeast } from '../../levels/level.ts';
 import { startBroker } from '../../processes/gantry.ts';
 import { startJavaBroker } from '../../processes/java.ts';
 import { Scratch } from '../../processes/scratch.ts';

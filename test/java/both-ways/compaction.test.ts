@@ -1,7 +1,7 @@
 /** Keys that only the compacted files have go from broker to broker, also from a killed RocketMQ. */
 import { existsSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { isAtLeast } from '../../form.ts';
+import { isAtLeast } from '../../levels/level.ts';
 import { startBroker } from '../../processes/gantry.ts';
 import { startNewerBroker } from '../../processes/java.ts';
 import { Scratch } from '../../processes/scratch.ts';

@@ -1,12 +1,12 @@
 /**
  * Sends the same requests to the Java servers and to ours, whose answers must be the same: first
  * the examples of the known differences, then random sequences. The random run is short by default,
- * and GANTRY_FORM=search makes it long. README.md has the other settings.
+ * and GANTRY_LEVEL=search makes it long. README.md has the other settings.
  */
 import { expect, test } from 'vitest';
 import { brokerRequests, nameServerRequests } from '../../../protocol/mod.ts';
 import { brokerRequestStates } from '../../../tools/served-requests.ts';
-import { firstSeed, isAtLeast, isSearch } from '../../form.ts';
+import { firstSeed, isAtLeast, isSearch } from '../../levels/level.ts';
 import { isNewerRequest, RELEASES, type Release } from '../releases.ts';
 import { compareSequences } from './compare.ts';
 import { checkExamples } from './examples.ts';

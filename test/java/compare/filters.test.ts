@@ -1,12 +1,12 @@
 /**
  * Generated filter expressions, right and wrong ones, mean the same to RocketMQ and to us.
- * GANTRY_FORM=search tries a million, and GANTRY_COMPARE_SEED=n selects other ones.
+ * GANTRY_LEVEL=search tries a million, and GANTRY_COMPARE_SEED=n selects other ones.
  */
 import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { FAILED, FilterSyntaxError, readExpression } from '../../../protocol/mod.ts';
 import { Prng } from '../../../simulation/core/prng.ts';
-import { firstSeed, isSearch } from '../../form.ts';
+import { firstSeed, isSearch } from '../../levels/level.ts';
 import { peer } from '../../processes/java.ts';
 import { Scratch } from '../../processes/scratch.ts';
 

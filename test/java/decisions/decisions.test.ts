@@ -4,7 +4,7 @@
  */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { DirectAdmin } from '../../../client/mod.ts';
-import { byForm, firstSeed } from '../../form.ts';
+import { byLevel, firstSeed } from '../../levels/level.ts';
 import type { BrokerProcess } from '../../processes/broker-process.ts';
 import { gantry, startBroker, startNameServer } from '../../processes/gantry.ts';
 import { startJavaBroker } from '../../processes/java.ts';
@@ -16,7 +16,7 @@ import { type Compared, findReason, UNCHECKED } from './differences.ts';
 const JAVA_ADMIN = { accessKey: 'rocketmq', secretKey: 'of-rocketmq' };
 const OUR_ADMIN = { accessKey: 'admin', secretKey: 'of-gantry' };
 const AT_ONCE = 50;
-const size = byForm({
+const size = byLevel({
   quick: { users: 150, requests: 5000 },
   gate: { users: 150, requests: 5000 },
   search: { users: 1000, requests: 30_000 },

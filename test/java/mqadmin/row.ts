@@ -1,5 +1,5 @@
 /** A row of the tables of commands: what an operator types, and what must be shown. */
-import { isSearch } from '../../form.ts';
+import { isSearch } from '../../levels/level.ts';
 import type { Release } from '../releases.ts';
 
 /** The release of the tool and its clients. The search takes the other one. */

@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { isSearch } from '../../form.ts';
+import { isSearch } from '../../levels/level.ts';
 import { isMutation, type ProxiedRequest } from '../faults.ts';
 import { clusterManifest } from '../manifests.ts';
 import { until } from '../until.ts';

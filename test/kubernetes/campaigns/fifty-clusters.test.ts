@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { isSearch } from '../../form.ts';
+import { isSearch } from '../../levels/level.ts';
 import { type ClusterOptions, clusterManifest } from '../manifests.ts';
 import { until } from '../until.ts';
 import { type Plural, World } from '../world.ts';

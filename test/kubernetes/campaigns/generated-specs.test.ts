@@ -10,7 +10,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { isSearch } from '../../form.ts';
+import { isSearch } from '../../levels/level.ts';
 import { KubeApiError, type KubeObject } from '../kube-api.ts';
 import { until } from '../until.ts';
 import { type Plural, World } from '../world.ts';

@@ -4,7 +4,7 @@
  * parallel.
  */
 
-import { isSearch } from '../../form.ts';
+import { isSearch } from '../../levels/level.ts';
 import type { Plural } from '../world.ts';
 
 export interface Lane {

@@ -1,7 +1,7 @@
 /** What a new cluster of 200 broker groups costs the operator. The pods are simulated. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { isSearch } from '../../form.ts';
+import { isSearch } from '../../levels/level.ts';
 import { clusterManifest } from '../manifests.ts';
 import { until } from '../until.ts';
 import { World } from '../world.ts';

@@ -1,5 +1,5 @@
 /** How much a campaign tries: a sample in the normal tests, everything with `make campaign`. */
-import { isSearch } from '../../form.ts';
+import { isSearch } from '../../levels/level.ts';
 
 /** Many lanes that ask ten times a second leave no processor to the work that they wait for. */
 export const POLL_MS = 400;

@@ -1,6 +1,6 @@
 /** A converged cluster is left unchanged by the operator that created it and by the next one. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { isSearch } from '../../form.ts';
+import { isSearch } from '../../levels/level.ts';
 import { QUICKSTART_SERVERS } from '../../processes/quickstart.ts';
 import { until } from '../until.ts';
 import { World } from '../world.ts';

@@ -3,7 +3,7 @@
  * is unavailable.
  */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { isSearch } from '../../form.ts';
+import { isSearch } from '../../levels/level.ts';
 import { clusterManifest, entityManifest } from '../manifests.ts';
 import { showOutcome } from '../traffic.ts';
 import { World } from '../world.ts';

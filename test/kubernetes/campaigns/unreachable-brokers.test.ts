@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { KubernetesCluster } from '../../cluster/kubernetes-cluster.ts';
-import { firstSeed, isSearch } from '../../form.ts';
+import { firstSeed, isSearch } from '../../levels/level.ts';
 import type { KubeObject } from '../kube-api.ts';
 import { drop, startOperatorWithDrops } from '../operator-network.ts';
 import type { OperatorProcess } from '../operator-process.ts';

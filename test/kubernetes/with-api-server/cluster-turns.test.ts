@@ -1,6 +1,6 @@
 /** After an upgrade of the operator its clusters get the new version one after another. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { isSearch } from '../../form.ts';
+import { isSearch } from '../../levels/level.ts';
 import { fewestReady } from '../fewest-ready.ts';
 import { hasCondition } from '../kube-api.ts';
 import { until } from '../until.ts';

@@ -16,7 +16,7 @@ import {
   kinds,
   type StatedRule,
 } from '../../../manifest/mod.ts';
-import { firstSeed } from '../../form.ts';
+import { firstSeed } from '../../levels/level.ts';
 import type { ApiServer } from '../api-server.ts';
 import { KubeApiError } from '../kube-api.ts';
 import { borrowApiServer } from '../shared-api-server.ts';

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { DirectAdmin } from '../../../client/mod.ts';
 import { ownVersion } from '../../../command/mod.ts';
 import { sharedLibraries } from '../../../tools/image/shared-libraries.ts';
-import { byForm } from '../../form.ts';
+import { byLevel } from '../../levels/level.ts';
 import { checkOutEarlierRelease, type EarlierRelease } from '../../processes/earlier-release.ts';
 import { Scratch } from '../../processes/scratch.ts';
 import { CLUSTER, run } from '../api-server.ts';
@@ -37,7 +37,7 @@ spec:
 
 const PREVIOUS = '0.3.0';
 
-const RELEASES = byForm<EarlierRelease[]>({
+const RELEASES = byLevel<EarlierRelease[]>({
   quick: ['0.3.0'],
   gate: ['0.3.0'],
   release: ['0.3.0', '0.2.0', '0.1.0'],

@@ -184,6 +184,7 @@ export const inside: Readonly<Record<string, Layering>> = {
       clients: ['checks'],
       clusters: ['host.ts', 'simulation.ts', 'faults', 'checks', 'clients'],
       fleet: ['host.ts', 'simulation.ts', 'clusters'],
+      'cluster-life': ['core', 'seeds.ts', 'clusters', 'checks'],
       life: [
         'core',
         'seeds.ts',
@@ -196,7 +197,7 @@ export const inside: Readonly<Record<string, Layering>> = {
       ],
     },
     layers: [
-      ['life', 'fleet'],
+      ['cluster-life', 'life', 'fleet'],
       ['clusters'],
       ['clients'],
       ['faults', 'checks'],

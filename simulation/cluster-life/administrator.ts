@@ -9,7 +9,7 @@ import { type Runtime, sleep } from '../../runtime/mod.ts';
 import { addressesOf, type RunningCluster } from '../../test/cluster/running-cluster.ts';
 import { ADMIN, isSecured, type Site } from '../../test/cluster/spec.ts';
 import { ABSENT, type Changed, type Write } from '../../test/history/events.ts';
-import { Violation } from '../life/violation.ts';
+import { Violation } from '../checks/violation.ts';
 import type { TopicPlan } from './plan.ts';
 
 type Subject = Pick<Changed, 'kind' | 'name'>;

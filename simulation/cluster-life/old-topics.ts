@@ -3,7 +3,7 @@ import * as admin from '../../admin/mod.ts';
 import { type MessageQueue, type OutgoingMessage, Producer } from '../../client/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
-import { Violation } from '../life/violation.ts';
+import { Violation } from '../checks/violation.ts';
 import type { Administrator } from './administrator.ts';
 import type { Plan } from './plan.ts';
 

@@ -6,6 +6,7 @@ import { type Outgoing, RemotingClient, signing } from '../../remoting/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import type { MemoryBucket } from '../../test/s3/memory-bucket.ts';
 import { unmetDemands } from '../checks/liveness.ts';
+import { Violation } from '../checks/violation.ts';
 import { meterBroker } from '../clusters/metering.ts';
 import * as present from '../clusters/servers.ts';
 import { isExpected } from '../faults/expected-exits.ts';
@@ -13,7 +14,6 @@ import type { Host } from '../host.ts';
 import { Simulation } from '../simulation.ts';
 import { type ModeName, modes } from './modes.ts';
 import { ServerUser, SIGNING_IN } from './server-user.ts';
-import { Violation } from './violation.ts';
 
 export const GROUP = 'group';
 export const LOG_FILE_BYTES = 65_536;

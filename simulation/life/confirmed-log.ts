@@ -1,7 +1,8 @@
 /** Raft's rule: a master of a later term has all that was confirmed, and so has whoever confirms it later. */
+
+import { Violation } from '../checks/violation.ts';
 import type { Host } from '../host.ts';
 import type { Cluster } from './cluster.ts';
-import { Violation } from './violation.ts';
 
 export class ConfirmedLog {
   #end = 0;

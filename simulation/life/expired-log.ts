@@ -1,8 +1,8 @@
 /** For the tests of single cases: the retention without a wait. */
 import { brokerRequests } from '../../protocol/mod.ts';
+import { Violation } from '../checks/violation.ts';
 import type { Host } from '../host.ts';
 import type { Cluster } from './cluster.ts';
-import { Violation } from './violation.ts';
 
 /** Removes old files until each of the brokers has lost the log before `end`. */
 export async function expire(

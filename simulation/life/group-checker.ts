@@ -2,10 +2,10 @@
 import { createHash } from 'node:crypto';
 import type { Broker } from '../../broker/mod.ts';
 import { type BrokerGroup, completeReplicas } from '../../controller/mod.ts';
+import { Violation } from '../checks/violation.ts';
 import type { Host } from '../host.ts';
 import { type Cluster, GROUP } from './cluster.ts';
 import { type BrokerState, brokerRules, controllerRules } from './group-invariants.ts';
-import { Violation } from './violation.ts';
 
 const withoutProcess = {
   process: undefined,

@@ -2,6 +2,8 @@
  * The life of a replicated group, from one seed and a mode: clients of some features use it all the
  * time, and compare what they see with their models, while it meets some faults.
  */
+
+import { Violation } from '../checks/violation.ts';
 import { forbidGlobals } from '../core/forbidden-globals.ts';
 import { Cluster, type Version } from './cluster.ts';
 import { type FaultName, faults } from './faults/faults.ts';
@@ -14,7 +16,6 @@ import { atStandby, drawFeatures, drawSteps, type Step } from './plan.ts';
 import { drawLayout, drawSiteSteps, SITE_FAULTS, withLastSwitchover } from './site-plan.ts';
 import { standbyWorld } from './standby-world.ts';
 import { type Layout, TwoSites } from './two-sites.ts';
-import { Violation } from './violation.ts';
 import { type Release, World } from './world.ts';
 
 /** Clients are busy for this long from the start of a fault. */

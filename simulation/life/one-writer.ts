@@ -4,9 +4,9 @@
  */
 import type { Broker } from '../../broker/mod.ts';
 import { generationOf } from '../../protocol/bodies/mod.ts';
+import { Violation } from '../checks/violation.ts';
 import type { Host } from '../host.ts';
 import type { Cluster } from './cluster.ts';
-import { Violation } from './violation.ts';
 
 export class OneWriter {
   readonly #cluster: Cluster;

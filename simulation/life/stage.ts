@@ -5,6 +5,7 @@
 
 import { signing } from '../../remoting/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
+import { Violation } from '../checks/violation.ts';
 import type { Host } from '../host.ts';
 import type { Cluster } from './cluster.ts';
 import { ConfirmedLog } from './confirmed-log.ts';
@@ -12,7 +13,6 @@ import type { GroupChecker } from './group-checker.ts';
 import { GroupClient } from './group-client.ts';
 import { Silences } from './silences.ts';
 import { TwoSites } from './two-sites.ts';
-import { Violation } from './violation.ts';
 
 const TICK_MS = 20;
 const SPARSE_MS = 1000;

@@ -4,12 +4,12 @@
  */
 import { generationOf, type SiteReport } from '../../protocol/bodies/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
+import { Violation } from '../checks/violation.ts';
 import type { Host } from '../host.ts';
 import { GROUP_PORT } from './balanced-path.ts';
 import { Cluster, IMPLIED, quorumOf, type Version } from './cluster.ts';
 import { modes } from './modes.ts';
 import { OneWriter } from './one-writer.ts';
-import { Violation } from './violation.ts';
 
 /** A replica that has refused a log tries again after ten seconds. */
 const STANDBY_MS = 40_000;

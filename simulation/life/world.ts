@@ -1,5 +1,6 @@
 /** A group with the clients of some features: what a fault may do to it, and demand of it. */
 import { brokerRequests } from '../../protocol/mod.ts';
+import { Violation } from '../checks/violation.ts';
 import type { Host } from '../host.ts';
 import { type Cluster, LOG_FILE_BYTES, type Version } from './cluster.ts';
 import { type FeatureName, features, type Need } from './features.ts';
@@ -7,7 +8,6 @@ import type { GroupClient } from './group-client.ts';
 import type { MessageModel } from './models/message-model.ts';
 import type { Model } from './models/model.ts';
 import { Stage } from './stage.ts';
-import { Violation } from './violation.ts';
 
 /** With the default of 10 ms and so few messages, a power cut would hardly ever lose one. */
 const FLUSH_INTERVALS_MS = [10, 500, 500, 2000];

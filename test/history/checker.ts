@@ -192,7 +192,7 @@ const rules = {
 } as const satisfies Record<string, (history: History) => Iterable<Finding>>;
 
 export type Rule = keyof typeof rules;
-export const ruleNames = Object.keys(rules) as Rule[];
+const ruleNames = Object.keys(rules) as Rule[];
 
 /** Call it at the end of a run: what has not come until then is lost. */
 export function check(events: readonly Event[] | History): Violation[] {

@@ -5,10 +5,10 @@
 import { topicConfigAndQueueMapping } from '../../../protocol/bodies/mod.ts';
 import { responseCodes } from '../../../protocol/mod.ts';
 import { metricsPageOf } from '../../../test/fakes/metrics-page.ts';
+import { Violation } from '../../checks/violation.ts';
 import { shuffled } from '../../core/prng.ts';
 import { type Cluster, LOG_FILE_BYTES } from '../cluster.ts';
 import { features } from '../features.ts';
-import { Violation } from '../violation.ts';
 import { PAST_RETENTION_MS } from '../world.ts';
 import {
   EVERY_MODE,

@@ -3,9 +3,9 @@
  * allow no loss, so their clients rest, and each fault has a producer of its own.
  */
 import { sleep } from '../../../runtime/mod.ts';
+import { Violation } from '../../checks/violation.ts';
 import type { Host } from '../../host.ts';
 import { ASYNC, type Cluster, quorumOf } from '../cluster.ts';
-import { Violation } from '../violation.ts';
 import type { World } from '../world.ts';
 import { CONTROLLERS, type Fault, type Faults, roles, separate, wait } from './fault.ts';
 import { Visit } from './visit.ts';

@@ -1,7 +1,8 @@
 /** A consumer reads at a primary that is cut off, and later at the promoted site. It skips nothing. */
+
+import { Violation } from '../../checks/violation.ts';
 import type { GroupClient } from '../group-client.ts';
 import { MESSAGE_MODELS, RunningConsumer } from '../running-consumer.ts';
-import { Violation } from '../violation.ts';
 import type { World } from '../world.ts';
 
 /** `client` reaches the former primary. Call the result when the other site serves. */

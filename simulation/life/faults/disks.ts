@@ -1,10 +1,11 @@
 /** Disks that are lost, copied, full or damaged. */
+
+import { Violation } from '../../checks/violation.ts';
 import { STORE } from '../../clusters/servers.ts';
 import type { Host } from '../../host.ts';
 import { type Cluster, LOG_FILE_BYTES, quorumOf } from '../cluster.ts';
 import type { MessageModel } from '../models/message-model.ts';
 import type { PriorityModel } from '../models/priority-model.ts';
-import { Violation } from '../violation.ts';
 import type { World } from '../world.ts';
 import { CONTROLLERS, ELECTED, type Faults, FOR_GOOD_MS, roles, takeOver, wait } from './fault.ts';
 import { changed } from './overlaps.ts';

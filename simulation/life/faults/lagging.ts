@@ -1,8 +1,8 @@
 /** A replica still counts as in sync, but lacks messages that a majority has acknowledged. */
 import { controllerRequests } from '../../../protocol/mod.ts';
+import { Violation } from '../../checks/violation.ts';
 import { shuffled } from '../../core/prng.ts';
 import { type Cluster, GROUP } from '../cluster.ts';
-import { Violation } from '../violation.ts';
 import type { World } from '../world.ts';
 import { CONTROLLERS, ELECTED, type Faults, roles, separate, wait } from './fault.ts';
 

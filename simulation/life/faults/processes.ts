@@ -1,7 +1,8 @@
 /** Processes that end, freeze or are slow, and machines that lose power. */
+
+import { Violation } from '../../checks/violation.ts';
 import { injectFaults } from '../../faults/fault-injector.ts';
 import { type Cluster, quorumOf } from '../cluster.ts';
-import { Violation } from '../violation.ts';
 import {
   CONTROLLERS,
   DLEDGER,

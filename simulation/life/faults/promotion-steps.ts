@@ -1,7 +1,7 @@
 /** The steps of a promotion that can be seen from outside, and what may strike the standby after each. */
 import type { Broker } from '../../../broker/mod.ts';
+import { Violation } from '../../checks/violation.ts';
 import type { TwoSites } from '../two-sites.ts';
-import { Violation } from '../violation.ts';
 import { servers, wait } from './fault.ts';
 
 const STEP_MS = 3000;

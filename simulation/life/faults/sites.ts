@@ -2,6 +2,7 @@
 import { generationOf } from '../../../protocol/bodies/mod.ts';
 import { signing } from '../../../remoting/mod.ts';
 import { assert } from '../../../runtime/mod.ts';
+import { Violation } from '../../checks/violation.ts';
 import { STORE } from '../../clusters/servers.ts';
 import { injectFaults } from '../../faults/fault-injector.ts';
 import type { Host } from '../../host.ts';
@@ -9,7 +10,6 @@ import { GroupClient } from '../group-client.ts';
 import { BackupModel } from '../models/backup-model.ts';
 import { streams } from '../models/streams.ts';
 import { TwoSites } from '../two-sites.ts';
-import { Violation } from '../violation.ts';
 import type { World } from '../world.ts';
 import { readAhead } from './consumer-ahead.ts';
 import { type Fault, type Faults, separate, servers, wait } from './fault.ts';

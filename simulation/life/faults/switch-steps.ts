@@ -1,9 +1,9 @@
 /** The steps of a switchover that can be seen from outside, and what may strike right after each. */
 import type { Broker } from '../../../broker/mod.ts';
 import { firstEpochOf, generationOf } from '../../../protocol/bodies/mod.ts';
+import { Violation } from '../../checks/violation.ts';
 import type { Host } from '../../host.ts';
 import type { TwoSites } from '../two-sites.ts';
-import { Violation } from '../violation.ts';
 import { separate, servers, wait } from './fault.ts';
 
 /** With refusals, while a report of the standby is outdated. */

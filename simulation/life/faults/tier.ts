@@ -2,9 +2,9 @@
 import { brokerRequests } from '../../../protocol/mod.ts';
 import { assert } from '../../../runtime/mod.ts';
 import { idOf, KEY_PATH, keyLine } from '../../../test/stores/keys.ts';
+import { Violation } from '../../checks/violation.ts';
 import type { Host } from '../../host.ts';
 import type { Cluster } from '../cluster.ts';
-import { Violation } from '../violation.ts';
 import { PAST_RETENTION_MS } from '../world.ts';
 import { EVERY_MODE, type Faults, passCheckpoints, passUntil } from './fault.ts';
 import { SecondCluster } from './second-cluster.ts';

@@ -9,9 +9,9 @@ import {
   isSystemTopic,
   responseCodes,
 } from '../../../protocol/mod.ts';
+import { Violation } from '../../checks/violation.ts';
 import { LOG_FILE_BYTES } from '../cluster.ts';
 import type { Fields, GroupClient } from '../group-client.ts';
-import { Violation } from '../violation.ts';
 import type { World } from '../world.ts';
 
 /** Four of these and their headers are more than a file of the log. */

@@ -1,8 +1,8 @@
 /** Those who wait for a message without reading a queue, one row each. None of them may lose it. */
 import { deadLetterTopic, formatProperty } from '../../../protocol/mod.ts';
+import { Violation } from '../../checks/violation.ts';
 import { PopClient } from '../../clients/pop-client.ts';
 import { answerCheck, begin, endForGood, type Half, heartbeatOf } from '../transactions.ts';
-import { Violation } from '../violation.ts';
 import type { Visit } from './visit.ts';
 
 /** Begins to wait. Call the result after `waitMs` or later: it resolves when the message has come. */

@@ -1,0 +1,33 @@
+import { expect, test } from 'vitest';
+import { type Defect, findDefect } from '../simulation/cluster-life/planted-defects.ts';
+import { replace } from '../test/planted-defects.ts';
+import { OK } from './api/status.ts';
+import { Topic } from './cluster/topic.ts';
+import { Sender } from './sending/sender.ts';
+
+const defects: Record<string, Defect> = {
+  'a proxy reports a failed send as stored': {
+    found: /^lost/,
+    seed: 18,
+    plant: () =>
+      replace(Sender.prototype, 'send', (real) => async (...given) => ({
+        ...(await real(...given)),
+        status: OK,
+      })),
+  },
+
+  'a proxy ignores the message group': {
+    found: /^disordered/,
+    seed: 4,
+    plant: () =>
+      replace(
+        Topic.prototype,
+        'queueOf',
+        (_, topic) => () => topic.nextQueue({ hasFailed: () => false }),
+      ),
+  },
+};
+
+test.each(Object.entries(defects))('a life of a cluster finds: %s', async (_, defect) => {
+  expect(await findDefect(defect)).toMatch(defect.found);
+});

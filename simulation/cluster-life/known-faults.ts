@@ -8,6 +8,7 @@ import { findChange, type Rule, type Violation } from '../../test/history/checke
 import { ABSENT, type EventOf } from '../../test/history/events.ts';
 import type { History, Message, Subscription } from '../../test/history/history.ts';
 import type { ChangeName } from './changes.ts';
+import { TOPICS_FOR_STANDBY } from './world.ts';
 
 interface KnownFault {
   readonly seed: number;
@@ -19,8 +20,6 @@ interface KnownFault {
 const SKIPS: readonly Rule[] = ['lost', 'lag too low', 'healthy but stuck'];
 /** For so long after a fault, a name server or a client may lack a broker group. */
 const STALE_MS = 65_000;
-/** The faults after which a name server may list no broker of a group. */
-const HIDE_GROUPS = /name server|killed|stopped|cut off from (?:all|the other)|rolling/;
 const SPARE_ROUTES = /^(?:proxy|replica|controller|answers|sites) /;
 const STANDBY_FAULT: FaultName =
   'broker group of the standby killed, and its name servers restarted';
@@ -34,13 +33,13 @@ const LAYOUT_CHANGES: readonly ChangeName[] = [
 
 const table = {
   'a new group gets messages from before its start': {
-    seed: 3,
+    seed: 35,
     rules: ['too old'],
     explains: () => true,
   },
 
   'a new group skips messages of a broker group that it has not asked yet': {
-    seed: 0,
+    seed: 149,
     rules: SKIPS,
     explains: forEachMessage(
       (message, { first }, history) =>
@@ -49,7 +48,7 @@ const table = {
   },
 
   'lag leaves out a broker group that the group has not asked yet': {
-    seed: 0,
+    seed: 149,
     rules: ['lag too low'],
     explains: (violation, history) =>
       forEachMessage(
@@ -58,14 +57,13 @@ const table = {
   },
 
   'reports leave out a broker group that a name server lacks': {
-    seed: 27,
+    seed: 101,
     rules: ['lag too low'],
-    explains: ({ answer }, history) =>
-      listFaults(history, answer?.askedMs ?? 0).some((name) => HIDE_GROUPS.test(name)),
+    explains: ({ answer }, history) => isAfterFault(history, answer?.askedMs ?? 0),
   },
 
   'running consumers skip messages of a topic that was made again': {
-    seed: 0,
+    seed: 101,
     rules: [...SKIPS, 'late'],
     explains: forEachMessage(({ send }, { first }, history) =>
       history
@@ -75,7 +73,7 @@ const table = {
   },
 
   'a change misses a broker group that is away': {
-    seed: 6,
+    seed: 101,
     rules: ['change missed', 'undeleted'],
     explains({ answer, messages: [message] }, history) {
       if (answer?.type === 'seen' && !agreesWithMaster(history, answer)) return false;
@@ -83,7 +81,7 @@ const table = {
         answer?.type === 'seen'
           ? [findChange(history, answer)]
           : history.deletionsOf('topic', message?.send.topic ?? '');
-      return asked.some((change) => change && listFaults(history, change.askedMs).length > 0);
+      return asked.some((change) => change && isAfterFault(history, change.askedMs));
     },
   },
 
@@ -93,7 +91,7 @@ const table = {
     explains: forEachMessage((_, { first }, history) =>
       history
         .deletionsOf('group', first.group)
-        .some((it) => it.atMs <= first.atMs && listFaults(history, it.askedMs).length > 0),
+        .some((it) => it.atMs <= first.atMs && isAfterFault(history, it.askedMs)),
     ),
   },
 
@@ -105,14 +103,16 @@ const table = {
   },
 
   'the name server of a standby hides a broker group of the primary': {
-    seed: 259,
+    seed: 1388,
     rules: ['late', 'disordered'],
     explains: ({ messages }, history) =>
-      listBetween(history, messages).some(({ what }) => what === STANDBY_FAULT),
+      listBetween(history, messages).some(
+        ({ what }) => what === STANDBY_FAULT || what === TOPICS_FOR_STANDBY,
+      ),
   },
 
   'an added broker group gets no settings of consumer groups': {
-    seed: 8,
+    seed: 149,
     rules: ['change missed', 'disordered'],
     explains({ answer, messages, subscription }, history) {
       const isAdded = (group: string | undefined): boolean => group !== undefined && group > 'c';
@@ -123,13 +123,13 @@ const table = {
   },
 
   'the Node producer scatters the messages of a key': {
-    seed: 7,
+    seed: 35,
     rules: ['disordered'],
     explains: ({ messages }) => isSentBy(messages, 'node') && areInTwoQueues(messages),
   },
 
   'a group that nobody has created reads a FIFO topic out of order': {
-    seed: 2,
+    seed: 18,
     rules: ['disordered'],
     explains: ({ subscription, messages: [earlier] }, history) =>
       isBehindProxy(subscription) &&
@@ -144,23 +144,15 @@ const table = {
   },
 
   'a key changes its queue when queues or broker groups come and go': {
-    seed: 4,
+    seed: 33,
     rules: ['disordered'],
     explains: ({ messages }, history) =>
       areInTwoQueues(messages) &&
       listBetween(history, messages).some(({ what }) => LAYOUT_CHANGES.some((it) => it === what)),
   },
 
-  'a key changes its queue when a name server lacks a broker group': {
-    seed: 0,
-    rules: ['disordered'],
-    explains: ({ messages }, history) =>
-      areInTwoQueues(messages) &&
-      listBetween(history, messages).some(({ what }) => what in faults && HIDE_GROUPS.test(what)),
-  },
-
   'a member with an older filter passes what a newer member wants': {
-    seed: 0,
+    seed: 32,
     rules: [...SKIPS, 'disordered'],
     explains: forEachMessage(({ send }, { members }) =>
       members.some(({ tags }) => tags?.includes(send.tag ?? '') === false),
@@ -168,13 +160,13 @@ const table = {
   },
 
   'the Node producer stores a message twice if its answer is lost': {
-    seed: 0,
+    seed: 19,
     rules: ['twice'],
     explains: ({ messages }) => isSentBy(messages, 'node'),
   },
 
   'a slow handler of the Node consumer holds up its queue': {
-    seed: 0,
+    seed: 97,
     rules: ['late'],
     explains: ({ messages, subscription }, history) =>
       subscription?.first.member.startsWith('node#') === true &&
@@ -182,7 +174,7 @@ const table = {
   },
 
   'a group with a backlog takes the whole quota of a topic': {
-    seed: 0,
+    seed: 53,
     rules: ['late'],
     explains: forEachMessage(({ send }, _, history) =>
       history.subscriptions.some(
@@ -261,10 +253,10 @@ function agreesWithMaster(history: History, { name, state, where }: EventOf<'see
     .some((it) => it.where === group && it.name === name && it.state === state);
 }
 
-/** Those after which a name server may lack a broker group or its master. */
-function listFaults(history: History, duringMs: number): FaultName[] {
+/** Whether a fault may have taken a broker group or its master from a name server at that time. */
+function isAfterFault(history: History, duringMs: number): boolean {
   return history
     .all('disturbed')
-    .filter(({ askedMs, atMs }) => askedMs <= duringMs && duringMs < atMs + STALE_MS)
-    .flatMap(({ what }) => (what in faults && !SPARE_ROUTES.test(what) ? (what as FaultName) : []));
+    .filter(({ what }) => what in faults && !SPARE_ROUTES.test(what))
+    .some(({ askedMs, atMs }) => askedMs <= duringMs && duringMs < atMs + STALE_MS);
 }

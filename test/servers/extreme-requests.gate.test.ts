@@ -53,6 +53,14 @@ class Run {
     return Promise.all(names.map((name) => new Application(this.cluster, ADMIN, name).start()));
   }
 
+  /** An extreme timeout can make the master hand over. */
+  async awaitMaster(): Promise<void> {
+    for (let waitedMs = 0; waitedMs < 3000; waitedMs += 100) {
+      if (this.cluster.findMaster('group') !== undefined) return;
+      await this.cluster.sleep(100);
+    }
+  }
+
   /** Each request once, for one of the applications. */
   async round(requests: readonly Served[], applications: readonly Application[], changesMax = 3) {
     const leader = await findLeader(this.cluster);
@@ -63,6 +71,7 @@ class Run {
       for (let left = Math.min(changesMax, this.prng.pick([1, 1, 2, 3])); left > 0; left--) {
         request = this.#extremes.inRemoting(served.row, request);
       }
+      await this.awaitMaster();
       const asked = this.#ask(served.name, request, addressOf(this.cluster, served.server, leader));
       waiting.push(asked.then((answer) => answer && follow(application, answer)));
       await Promise.race([asked, this.cluster.sleep(200)]);
@@ -204,6 +213,7 @@ test.each(seeds({ quick: 1, gate: 1, search: 30 }))(
       for (let round = 0; round < Math.min(ROUNDS, 5); round++) {
         for (const [name] of live.filter(() => run.prng.chance(2, 5))) {
           const value = run.prng.pick(run.prng.pick([NUMBERS, NUMBERS, TEXTS, ['true', 'false']]));
+          await run.awaitMaster();
           const answer = await cluster.call(ADMIN, { code, body: Buffer.from(`${name}=${value}`) });
           if (answer.code === 0) accepted++;
         }

@@ -205,6 +205,20 @@ test.each(outages)(
     }),
 );
 
+test('a group that comes back slow is used again', () =>
+  SimulatedCluster.run(specOf([{ name: 'a' }, { name: 'b' }]), async (cluster) => {
+    const traffic = new Traffic(cluster);
+    await traffic.start(['HTTP', 'gRPC simple']);
+    cluster.simulation.network.distanceUs = (...ends) =>
+      ends.includes('a0') && ends.includes('proxy0') ? 550_000 : 0;
+    cluster.server('a0').kill();
+    await cluster.sleep(1000);
+    await cluster.heal();
+    const backMs = cluster.simulation.nowMs;
+    await cluster.sleep(40_000);
+    expect(longerThan(20_000, traffic.pausesMs('a', backMs))).toEqual({});
+  }));
+
 test('after an outage of all consumers, a canary may return later than the stable version', () =>
   SimulatedCluster.run(specOf([{ name: 'a' }]), async (cluster) => {
     const traffic = new Traffic(cluster);

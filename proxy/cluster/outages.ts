@@ -12,7 +12,8 @@ import { ignoreFailure } from '../api/status.ts';
 import { isUnavailable, type Masters } from './masters.ts';
 
 const PROBE = probeOf(TOOLS_GROUP);
-const ANSWER_MS = 1000;
+/** Probes take these limits in turn. Short ones find a new master soon, and the long one a slow master. */
+const ANSWER_LIMITS_MS = [1000, 1000, 1000, 3000];
 const PAUSE_MS = 250;
 const UNUSED_MS = 60_000;
 
@@ -60,15 +61,19 @@ export class Outages {
     const { clock } = this.#parts;
     const isWanted = (): boolean =>
       !this.#isClosed && clock.monotonicMs() - (this.#askedMs.get(brokerName) ?? 0) < UNUSED_MS;
-    while (isWanted() && !(await this.#answers(brokerName))) await sleep(clock, PAUSE_MS);
+    for (let turn = 0; isWanted(); turn++) {
+      const timeoutMs = ANSWER_LIMITS_MS[turn % ANSWER_LIMITS_MS.length] as number;
+      if (await this.#answers(brokerName, timeoutMs)) return;
+      await sleep(clock, PAUSE_MS);
+    }
   }
 
   /** A refusal is an answer too. */
-  async #answers(brokerName: string): Promise<boolean> {
+  async #answers(brokerName: string, timeoutMs: number): Promise<boolean> {
     const { masters, remoting } = this.#parts;
     try {
       const address = await masters.requireAddress(brokerName, 'reader');
-      await remoting.call(address, PROBE, { timeoutMs: ANSWER_MS });
+      await remoting.call(address, PROBE, { timeoutMs });
       return true;
     } catch (error) {
       ignoreFailure(error);

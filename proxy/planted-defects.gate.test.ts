@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { type Defect, findDefect } from '../simulation/cluster-life/planted-defects.ts';
 import { replace } from '../test/planted-defects.ts';
 import { OK } from './api/status.ts';
+import { Outages } from './cluster/outages.ts';
 import { Topic } from './cluster/topic.ts';
 import { Sender } from './sending/sender.ts';
 
@@ -14,6 +15,13 @@ const defects: Record<string, Defect> = {
         ...(await real(...given)),
         status: OK,
       })),
+  },
+
+  'a proxy receives only from the first broker group': {
+    found: /^lost/,
+    seed: 4,
+    plant: () =>
+      replace(Outages.prototype, 'reachableOf', () => (names) => names.toSorted().slice(0, 1)),
   },
 
   'a proxy ignores the message group': {

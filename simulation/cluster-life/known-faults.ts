@@ -6,12 +6,19 @@
 import { type FaultName, faults } from '../../test/cluster/faults.ts';
 import { findChange, type Rule, type Violation } from '../../test/history/checker.ts';
 import { ABSENT, type EventOf } from '../../test/history/events.ts';
-import type { History, Message, Subscription } from '../../test/history/history.ts';
+import {
+  type History,
+  type Message,
+  type Subscription,
+  wants,
+} from '../../test/history/history.ts';
 import type { ChangeName } from './changes.ts';
+import { expiryOf } from './old-topics.ts';
 import { TOPICS_FOR_STANDBY } from './world.ts';
 
 interface KnownFault {
-  readonly seed: number;
+  /** Absent if lives show it too seldom. Then `known-faults.test.ts` shows it. */
+  readonly seed?: number;
   readonly rules: readonly Rule[];
   readonly explains: (violation: Violation, history: History) => boolean;
 }
@@ -20,9 +27,12 @@ interface KnownFault {
 const SKIPS: readonly Rule[] = ['lost', 'lag too low', 'healthy but stuck'];
 /** For so long after a fault, a name server or a client may lack a broker group. */
 const STALE_MS = 65_000;
+/** A frozen server may wake up, and an election may end, this long after its fault. */
+const SETTLE_MS = 10_000;
 const SPARE_ROUTES = /^(?:proxy|replica|controller|answers|sites) /;
 const STANDBY_FAULT: FaultName =
   'broker group of the standby killed, and its name servers restarted';
+const BACKLOG: ChangeName = 'backlog read under a quota';
 const LAYOUT_CHANGES: readonly ChangeName[] = [
   'more queues',
   'fewer queues',
@@ -35,15 +45,25 @@ const table = {
   'a new group gets messages from before its start': {
     seed: 35,
     rules: ['too old'],
-    explains: () => true,
+    explains: forEachMessage(({ send }, { first }, history) => {
+      if (pops(first)) return true;
+      const before = history.all('disturbed').filter(({ askedMs }) => askedMs < send.atMs);
+      // New queues are young in an old topic too.
+      return (
+        before.some(changesLayout) || !before.some(({ what }) => what === expiryOf(send.topic))
+      );
+    }),
   },
 
   'a new group skips messages of a broker group that it has not asked yet': {
-    seed: 149,
     rules: SKIPS,
     explains: forEachMessage(
       (message, { first }, history) =>
-        first.from === 'last' && !hadReadThere(history, first, message, message.send.atMs),
+        first.from === 'last' &&
+        pops(first) &&
+        !hadReadThere(history, first, message, message.send.atMs) &&
+        // A group that never gets anything from there has another fault.
+        hadReadThere(history, first, message, Infinity),
     ),
   },
 
@@ -88,10 +108,11 @@ const table = {
   'offsets outlive the deletion of their group at a broker group that is away': {
     seed: 249,
     rules: SKIPS,
-    explains: forEachMessage((_, { first }, history) =>
+    explains: forEachMessage(({ send }, { first }, history) =>
       history
         .deletionsOf('group', first.group)
-        .some((it) => it.atMs <= first.atMs && isAfterFault(history, it.askedMs)),
+        .filter(({ atMs }) => send.atMs < atMs && atMs <= first.atMs)
+        .some(({ askedMs }) => isAfterFault(history, askedMs)),
     ),
   },
 
@@ -147,22 +168,22 @@ const table = {
     seed: 33,
     rules: ['disordered'],
     explains: ({ messages }, history) =>
-      areInTwoQueues(messages) &&
-      listBetween(history, messages).some(({ what }) => LAYOUT_CHANGES.some((it) => it === what)),
+      areInTwoQueues(messages) && listBetween(history, messages).some(changesLayout),
   },
 
   'a member with an older filter passes what a newer member wants': {
     seed: 32,
     rules: [...SKIPS, 'disordered'],
-    explains: forEachMessage(({ send }, { members }) =>
-      members.some(({ tags }) => tags?.includes(send.tag ?? '') === false),
+    explains: forEachMessage(({ send }, { members }, history) =>
+      members.some((it) => !wants(it, send) && !hadLeft(history, it, send.atMs)),
     ),
   },
 
   'the Node producer stores a message twice if its answer is lost': {
     seed: 19,
     rules: ['twice'],
-    explains: ({ messages }) => isSentBy(messages, 'node'),
+    explains: ({ messages }, history) =>
+      isSentBy(messages, 'node') && messages.every((it) => isSentInDisturbance(history, it)),
   },
 
   'a slow handler of the Node consumer holds up its queue': {
@@ -176,11 +197,12 @@ const table = {
   'a group with a backlog takes the whole quota of a topic': {
     seed: 53,
     rules: ['late'],
-    explains: forEachMessage(({ send }, _, history) =>
-      history.subscriptions.some(
-        ({ first }) =>
-          first.topic === send.topic && first.group.includes('replay') && first.atMs < send.atMs,
-      ),
+    explains: forEachMessage(
+      (message, _, history) =>
+        listBetween(history, [message]).some(({ what }) => what === BACKLOG) &&
+        history.subscriptions.some(
+          ({ first }) => first.topic === message.send.topic && first.group.includes('replay'),
+        ),
     ),
   },
 } as const satisfies Record<string, KnownFault>;
@@ -230,8 +252,27 @@ function hadReadThere(
     .some((it) => it.deliveries.some(isEarlier) && placeOf(it)?.brokerGroup === there);
 }
 
+function hadLeft(history: History, { member }: EventOf<'subscribed'>, untilMs: number): boolean {
+  return history.all('left').some((it) => it.member === member && it.atMs < untilMs);
+}
+
+function isSentInDisturbance(history: History, { send, acknowledged, refused }: Message): boolean {
+  const answerMs = (acknowledged ?? refused)?.atMs ?? Infinity;
+  return history
+    .all('disturbed')
+    .some((it) => !it.isHarmless && it.askedMs <= answerMs && send.atMs < it.atMs + SETTLE_MS);
+}
+
+function changesLayout({ what }: EventOf<'disturbed'>): boolean {
+  return LAYOUT_CHANGES.some((it) => it === what);
+}
+
 function isSentBy([message]: readonly Message[], kind: string): boolean {
   return message?.send.client.startsWith(`${kind}#`) ?? false;
+}
+
+function pops({ member }: EventOf<'subscribed'>): boolean {
+  return /^(?:grpc|http|node-pop)#/.test(member);
 }
 
 function isBehindProxy(subscription: Subscription | undefined): boolean {

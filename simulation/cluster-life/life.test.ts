@@ -9,5 +9,8 @@ test.each(seeds({ quick: 1, gate: 8, release: 120, search: 2000 }))(
     const life = await liveClusterLife(seed);
     expect(judge(life).findings, replayOf(seed)).toEqual([]);
     expect(life.history.debts.length).toBeGreaterThan(50);
+    // The administrator writes nothing if a question fails.
+    expect(life.history.all('reported')).not.toEqual([]);
+    expect(life.history.all('seen')).not.toEqual([]);
   },
 );

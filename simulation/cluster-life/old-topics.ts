@@ -3,6 +3,7 @@ import * as admin from '../../admin/mod.ts';
 import { type MessageQueue, type OutgoingMessage, Producer } from '../../client/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
+import type { Write } from '../../test/history/events.ts';
 import { Violation } from '../checks/violation.ts';
 import type { Administrator } from './administrator.ts';
 import type { Plan } from './plan.ts';
@@ -10,6 +11,8 @@ import type { Plan } from './plan.ts';
 interface Beginning {
   readonly administrator: Administrator;
   readonly plan: Plan;
+  readonly nowMs: number;
+  readonly write: Write;
   until(isMet: () => Promise<boolean>, limitMs: number): Promise<void>;
 }
 
@@ -17,6 +20,11 @@ const FILLER = { topic: 'filler', body: '.'.repeat(1000) };
 /** More than a log file holds. */
 const FILLERS = 150;
 const EXPIRY_MS = 120_000;
+
+/** As a disturbance in the history. */
+export function expiryOf(topic: string): string {
+  return `the first messages of ${topic} have expired`;
+}
 
 /** The history does not know these messages, so the checker complains if one of them comes. */
 export async function expireFirstMessages(world: Beginning): Promise<void> {
@@ -50,4 +58,12 @@ export async function expireFirstMessages(world: Beginning): Promise<void> {
   await world.until(haveExpired, EXPIRY_MS);
   if (!(await haveExpired())) throw new Violation('old messages do not expire');
   await keepFor(72);
+  for (const { name } of topics) {
+    world.write({
+      type: 'disturbed',
+      what: expiryOf(name),
+      askedMs: world.nowMs,
+      isHarmless: true,
+    });
+  }
 }

@@ -4,9 +4,12 @@ import { liveClusterLife } from './life.ts';
 import { savedSeeds } from './saved-seeds.ts';
 import { judge, replayOf } from './verdict.ts';
 
-const bySeed = Map.groupBy(Object.entries(knownFaults), ([, { seed }]) => seed);
+const seeded = Object.entries(knownFaults).flatMap(([name, { seed }]) =>
+  seed === undefined ? [] : { name, seed },
+);
+const bySeed = Map.groupBy(seeded, ({ seed }) => seed);
 
-test.each(Array.from(bySeed, ([seed, rows]) => [seed, rows.map(([name]) => name)] as const))(
+test.each(Array.from(bySeed, ([seed, rows]) => [seed, rows.map(({ name }) => name)] as const))(
   'seed %i still shows %j; if that is mended, its row must go',
   async (seed, names) => {
     const { known, findings } = judge(await liveClusterLife(seed));

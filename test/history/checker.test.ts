@@ -1,43 +1,19 @@
 import { expect, test } from 'vitest';
 import { check, RECOVERY_MS, type Rule, STUCK_MS } from './checker.ts';
-import type * as events from './events.ts';
+import {
+  at,
+  changes,
+  fault,
+  got,
+  joins,
+  reports,
+  type Story,
+  sees,
+  send,
+  stored,
+  tell,
+} from './stories.ts';
 
-/** A number lets so many milliseconds pass. Each happening takes one. */
-type Story = readonly (events.Happening | number)[];
-
-const at = (offset: number, brokerGroup = 'a') => ({ brokerGroup, queueId: 0, offset });
-const send = (id: string, more: Partial<events.Send> = {}): events.Send => {
-  return { type: 'send', id, client: 'shop', topic: 'orders', ...more };
-};
-const stored = (id: string, more: Partial<events.Send> = {}, place?: events.Place): Story => [
-  send(id, more),
-  { type: 'acknowledged', id, place },
-];
-const got = (id: string, more: Partial<events.Delivered> = {}): events.Delivered => {
-  return { type: 'delivered', id, group: 'billing', ...more };
-};
-const joins = (more: Partial<events.Subscribed> = {}): events.Subscribed => {
-  return {
-    type: 'subscribed',
-    group: 'billing',
-    member: 'one',
-    topic: 'orders',
-    from: 'first',
-    ...more,
-  };
-};
-const changes = (state: string, askedMs: number, isDone = true): events.Changed => {
-  return { type: 'changed', kind: 'topic', name: 'orders', state, askedMs, isDone };
-};
-const sees = (state: string, askedMs: number): events.Seen => {
-  return { type: 'seen', kind: 'topic', name: 'orders', where: 'a', state, askedMs };
-};
-const reports = (askedMs: number, more: Partial<events.Reported>): events.Reported => {
-  return { type: 'reported', group: 'billing', askedMs, ...more };
-};
-const fault = (more: Partial<events.Disturbed> = {}): events.Disturbed => {
-  return { type: 'disturbed', what: 'a fault', askedMs: 0, ...more };
-};
 const k = { key: 'k' };
 const paid = { tag: 'paid' };
 const ordered = joins({ isOrdered: true });
@@ -121,13 +97,7 @@ const allowed: [string, Story][] = [
 ];
 
 function rulesBrokenBy(story: Story): Rule[] {
-  let nowMs = 0;
-  const timed = story.flatMap((part) => {
-    if (typeof part !== 'number') return { ...part, atMs: nowMs++ };
-    nowMs += part;
-    return [];
-  });
-  return check(timed).map(({ rule }) => rule);
+  return check(tell(story)).map(({ rule }) => rule);
 }
 
 test.each(broken)('%s: %s', (rule, _, story) => {

@@ -5,12 +5,11 @@
  *
  *     release.ts [--table] [step…]
  */
-import { execFileSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { root } from '../../tools/tree.ts';
 import { type Columns, markdownTable } from '../report.ts';
+import { describeCommit } from './commit.ts';
 import { addResult, progressOf, readResults } from './results.ts';
 import { runShell } from './shell.ts';
 import { IN_BACKGROUND, listSteps, type Step } from './steps.ts';
@@ -34,15 +33,6 @@ delete process.env['SEEDS'];
 if (!values.table && chosen.some(isOpen)) await timed(ALL, runAll);
 printTable();
 process.exitCode = chosen.some(isOpen) ? 1 : 0;
-
-/** Changes that are not committed make it another commit. */
-function describeCommit(): string {
-  const git = (...words: string[]) => execFileSync('git', words, { cwd: root, maxBuffer: 1 << 30 });
-  const head = git('rev-parse', '--short=10', 'HEAD').toString().trim();
-  const changes = git('diff', 'HEAD');
-  const hash = createHash('sha256').update(changes).digest('hex').slice(0, 6);
-  return changes.length > 0 ? `${head}-changed-${hash}` : head;
-}
 
 function requireStep(name: string): Step {
   const found = steps.find((step) => step.name === name);
@@ -69,23 +59,29 @@ async function runAll(): Promise<void> {
 
 async function run(step: Step): Promise<void> {
   const { name, items } = step;
-  if (describeCommit() !== commit) throw new Error(`Cannot go on: the sources are not ${commit}`);
+  requireCommit();
   console.log(`── ${name}: ${progress(step).open.length} of ${items.length} to run`);
   await timed(name, () => (step.hasCommands ? runCommands(step) : runFiles(step)));
   const { outcome, failed } = progress(step);
   console.log([`── ${name}: ${outcome}`, ...failed].join('\n   '));
 }
 
+function requireCommit(): void {
+  const found = describeCommit();
+  if (found !== commit) throw new Error(`Cannot go on: the sources are ${found}, not ${commit}`);
+}
+
 async function runCommands(step: Step): Promise<void> {
   for (const item of progress(step).open) {
     const startMs = performance.now();
     const isPassed = (await runShell(item, logOf(step.name))) === 'passed';
+    requireCommit();
     addResult(resultsFile, { step: step.name, item, isPassed, seconds: secondsSince(startMs) });
   }
 }
 
 async function runFiles({ name }: Step): Promise<void> {
-  const command = `node test/levels/run-files.ts ${name} ${folder}/results.jsonl`;
+  const command = `node test/levels/run-files.ts ${name} ${folder}/results.jsonl ${commit}`;
   await runShell(
     name === IN_BACKGROUND ? `test/levels/when-idle ${command}` : command,
     logOf(name),

@@ -2,14 +2,15 @@
  * Runs the files of a project that have not passed yet, and saves the result of each as soon as it has
  * ended. The command line of vitest would also run files with similar names.
  *
- *     run-files.ts project results-file
+ *     run-files.ts project results-file commit
  */
 import { relative } from 'node:path';
 import { createVitest, type Reporter } from 'vitest/node';
 import { root } from '../../tools/tree.ts';
+import { describeCommit } from './commit.ts';
 import { addResult, progressOf, readResults } from './results.ts';
 
-const [step = '', resultsFile = ''] = process.argv.slice(2);
+const [step = '', resultsFile = '', commit = ''] = process.argv.slice(2);
 const pathOf = ({ moduleId }: { moduleId: string }): string => relative(root, moduleId);
 const save = (item: string, isPassed: boolean, seconds = 0): void =>
   addResult(resultsFile, { step, item, isPassed, seconds });
@@ -17,7 +18,8 @@ const save = (item: string, isPassed: boolean, seconds = 0): void =>
 const recorder: Reporter = {
   onTestModuleEnd(module) {
     const seconds = Math.round(module.diagnostic().duration / 100) / 10;
-    save(pathOf(module), module.state() === 'passed', seconds);
+    // After an edit, the result says nothing about the commit.
+    if (describeCommit() === commit) save(pathOf(module), module.state() === 'passed', seconds);
   },
 };
 const options = { root, project: step, watch: false, reporters: ['default', recorder] };

@@ -18,6 +18,13 @@ test.each([
   }
 });
 
+test('a file is searched if only its helper asks for the level', () => {
+  const path = 'test/java/mqadmin/mqadmin.test.ts';
+  const { campaigns } = listSearchers([...files, { path, project: 'java' }], 1);
+  const commands = [0, 1].map((turn) => campaigns.command({ seed: 7, turn, seconds: 60 }));
+  expect(commands).toContainEqual(expect.stringContaining(path));
+});
+
 test.each([
   [
     'lives',

@@ -1,6 +1,6 @@
 /** The ways to search, one row each. A searcher makes commands, and reads the findings in their output. */
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { Prng } from '../../simulation/mod.ts';
 import { root } from '../../tools/tree.ts';
 import { targets } from '../fuzz/targets.ts';
@@ -39,10 +39,11 @@ export interface Searcher {
 export const SEEDS_APART = 100_000;
 
 const DRAWS = /from '(?:fast-check|[./\w]*\/(?:level|seeds|seeded|length)\.ts)'/;
+const IMPORTED = /^(?:import|\}).* from '(\.[^']+\.ts)';$/gm;
 const FAILED_TEST = /^ FAIL .*\n.*/gm;
 
 export function listSearchers(files: readonly TestFile[], seed: number) {
-  const drawing = files.filter(({ path }) => DRAWS.test(readFileSync(join(root, path), 'utf8')));
+  const drawing = files.filter(({ path }) => differsInSearch(join(root, path)));
   const order = new Prng(seed);
   const shuffled = drawing
     .map((file) => ({ ...file, rank: order.below(2 ** 30) }))
@@ -103,6 +104,14 @@ export function findingsIn(output: string, command: string, searcher: Searcher):
   }));
   if (found.length > 0) return found;
   return [{ problem: output.trimEnd().split('\n').slice(-3).join('\n'), replay: command }];
+}
+
+/** Whether a test file draws from the seed or the level, or has a helper that does more in a search. */
+function differsInSearch(file: string): boolean {
+  const text = readFileSync(file, 'utf8');
+  const asksForSearch = ([, helper = '']: RegExpExecArray): boolean =>
+    /\bisSearch\b/.test(readFileSync(join(dirname(file), helper), 'utf8'));
+  return DRAWS.test(text) || text.matchAll(IMPORTED).some(asksForSearch);
 }
 
 function pick<T>(all: readonly T[], turn: number): T {

@@ -1,34 +1,16 @@
 /** `gantry admin` as a user types it, against a name server and a broker in their own processes. */
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { BrokerProcess } from '../processes/broker-process.ts';
-import { gantry, startBroker, startNameServer } from '../processes/gantry.ts';
+import { describe, expect, test } from 'vitest';
+import { useCluster } from '../cluster/shared-cluster.ts';
+import { gantry } from '../processes/gantry.ts';
 import type { Running } from '../processes/running.ts';
-import { Scratch } from '../processes/scratch.ts';
-
-const NAME_SERVER = '127.0.64.1:9876';
-const BROKER = '127.0.64.2:10911';
 
 const exit = { usage: 2, notFound: 4, notReady: 10, unreachable: 11, rejected: 12 } as const;
 
-const scratch = new Scratch();
-let nameServer: Running | undefined;
-let broker: BrokerProcess | undefined;
-
-beforeAll(async () => {
-  nameServer = await startNameServer(NAME_SERVER, scratch.path);
-  broker = await startBroker({ address: BROKER, folder: scratch.path, nameServer: NAME_SERVER });
-  // The broker answers before the name server knows it.
-  while (!(await admin('cluster', 'list').done()).includes(BROKER));
-});
-
-afterAll(async () => {
-  await broker?.[Symbol.asyncDispose]();
-  await nameServer?.[Symbol.asyncDispose]();
-  scratch[Symbol.dispose]();
-});
+const cluster = await useCluster({ groups: [{ name: 'broker-a' }] });
+const { nameServers } = cluster;
 
 const admin = (...words: readonly string[]): Running =>
-  gantry(['admin', ...words], { cwd: scratch.path, env: { NAMESRV_ADDR: NAME_SERVER } });
+  gantry(['admin', ...words], { cwd: cluster.folder, env: { NAMESRV_ADDR: nameServers } });
 
 /** Parses the JSON lines in a command's output. */
 async function jsonLines<T>(process: Running): Promise<T[]> {
@@ -46,8 +28,8 @@ interface Sent {
 
 describe('gantry admin', () => {
   test('sends and consumes exactly as `gantry up` says to try', async () => {
-    await admin('send', '-n', NAME_SERVER, '--topic', 'Hello', '--body', 'hi').done();
-    await using consuming = admin('consume', '-n', NAME_SERVER, '--topic', 'Hello');
+    await admin('send', '-n', nameServers, '--topic', 'Hello', '--body', 'hi').done();
+    await using consuming = admin('consume', '-n', nameServers, '--topic', 'Hello');
     await consuming.seen(/broker-a:\d +0 .* hi$/m);
     expect(consuming.output).toContain('ends with Ctrl-C');
     expect(await consuming.stop('SIGINT')).toEqual({ code: 0, signal: null });

@@ -1,33 +1,17 @@
 /** `ali-ons`, a client by others from npm, sends to real processes and consumes from them. */
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { Admin } from '../../client/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { ClientPrograms } from '../clients/programs.ts';
-import type { BrokerProcess } from '../processes/broker-process.ts';
-import { startBroker, startNameServer } from '../processes/gantry.ts';
-import type { Running } from '../processes/running.ts';
-import { Scratch } from '../processes/scratch.ts';
+import { useCluster } from '../cluster/shared-cluster.ts';
 
-const NAME_SERVER = '127.21.0.1:9876';
-const BROKER = '127.21.0.2:10911';
-
-const scratch = new Scratch();
-const programs = new ClientPrograms(NAME_SERVER, scratch.path);
-let nameServer: Running | undefined;
-let broker: BrokerProcess | undefined;
+const cluster = await useCluster({ groups: [{ name: 'broker-a' }] });
+const programs = new ClientPrograms(cluster.nameServers, cluster.folder);
 
 beforeAll(async () => {
-  nameServer = await startNameServer(NAME_SERVER, scratch.path);
-  broker = await startBroker({ address: BROKER, folder: scratch.path, nameServer: NAME_SERVER });
   // This client does not create topics by sending to them.
-  await using admin = Admin.start(nodeRuntime(), { nameServers: NAME_SERVER });
-  await admin.putTopic({ topic: 'OnsTopic', broker: BROKER });
-});
-
-afterAll(async () => {
-  await broker?.[Symbol.asyncDispose]();
-  await nameServer?.[Symbol.asyncDispose]();
-  scratch[Symbol.dispose]();
+  await using admin = Admin.start(nodeRuntime(), { nameServers: cluster.nameServers });
+  await admin.putTopic({ topic: 'OnsTopic', broker: cluster.requireMaster('broker-a').address });
 });
 
 test('its messages are consumed whole and by tag, and a group goes on where it stopped', async () => {

@@ -5,12 +5,9 @@ import { writeFileSync } from 'node:fs';
 import { connect } from 'node:http2';
 import { text } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
-import { startBroker, startNameServer, startProxy } from '../processes/gantry.ts';
+import { ProcessCluster } from '../cluster/process-cluster.ts';
 import { Running } from '../processes/running.ts';
-import { Scratch } from '../processes/scratch.ts';
 
-const NAME_SERVER = '127.0.241.1:9876';
-const PROXY = '127.0.241.2:8081';
 /** Every broker has a topic with the name of its cluster. */
 const TOPIC = '/v1/topics/DefaultCluster';
 
@@ -31,26 +28,18 @@ async function curl(...more: string[]): Promise<string> {
 }
 
 test('curl, fetch and HTTP/2 clients send and receive large binary bodies', async () => {
-  using scratch = new Scratch();
-  const folder = scratch.path;
-  await using _names = await startNameServer(NAME_SERVER, folder);
-  await using _broker = await startBroker({
-    address: '127.0.241.3:10911',
-    folder,
-    nameServer: NAME_SERVER,
+  await using cluster = await ProcessCluster.start({
+    groups: [{ name: 'broker-a' }],
+    proxies: 1,
+    settings: { proxy: ['httpEnabled=true'] },
   });
-  const options = { httpEnabled: true, managementPort: 0 };
-  await using _proxy = await startProxy({
-    address: PROXY,
-    folder,
-    nameServers: NAME_SERVER,
-    options,
-  });
+  const { folder } = cluster;
+  const proxy = cluster.server('proxy0').address;
   const body = randomBytes(1_500_000);
   writeFileSync(`${folder}/body`, body);
   writeFileSync(`${folder}/huge`, Buffer.alloc(5_000_000));
   const post = (path: string, init?: RequestInit) =>
-    fetch(`http://${PROXY}${TOPIC}${path}`, { method: 'POST', ...init });
+    fetch(`http://${proxy}${TOPIC}${path}`, { method: 'POST', ...init });
   await expect.poll(async () => (await post('/messages?tag=fetch', { body })).status).toBe(200);
 
   const ways = {
@@ -64,7 +53,7 @@ test('curl, fetch and HTTP/2 clients send and receive large binary bodies', asyn
     const send = (file: string) =>
       curl(
         ...flags,
-        `${scheme}://${PROXY}${TOPIC}/messages?tag=${tag}`,
+        `${scheme}://${proxy}${TOPIC}/messages?tag=${tag}`,
         '--data-binary',
         `@${folder}/${file}`,
       );
@@ -72,7 +61,7 @@ test('curl, fetch and HTTP/2 clients send and receive large binary bodies', asyn
     expect(await send('huge'), tag).toMatch(new RegExp(`PAYLOAD_TOO_LARGE.*\\n413 ${version}$`));
   }
 
-  const session = connect(`http://${PROXY}`);
+  const session = connect(`http://${proxy}`);
   const byHttp2 = (path: string) =>
     text(session.request({ ':method': 'POST', ':path': TOPIC + path }).end());
   const byFetch = async (path: string) => (await post(path)).text();

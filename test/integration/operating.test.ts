@@ -1,18 +1,15 @@
 /** The page about looking into a cluster: every command on it, against real servers. */
 import { readFileSync } from 'node:fs';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { Consumer, DirectAdmin, Producer } from '../../client/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
+import { useCluster } from '../cluster/shared-cluster.ts';
 import { sendHeader } from '../fakes/broker-world.ts';
-import type { BrokerProcess } from '../processes/broker-process.ts';
-import { gantry, startBroker, startNameServer } from '../processes/gantry.ts';
+import { gantry } from '../processes/gantry.ts';
 import type { Running } from '../processes/running.ts';
-import { Scratch } from '../processes/scratch.ts';
 
-const NAME_SERVER = '127.0.34.1:9876';
-const BROKER = '127.0.34.2:10911';
 const TOPIC = 'orders';
 const GROUP = 'billing';
 const LIMITS = { connectTimeoutMs: 3000, callTimeoutMs: 5000, connectionsMax: 2 };
@@ -23,19 +20,20 @@ const commands = [...page.matchAll(/^(?:\|.*`)?gantry admin ([^`\n]+)/gm)].map(
   ([, words = '']) => words,
 );
 
-const scratch = new Scratch();
-let nameServer: Running | undefined;
-let broker: BrokerProcess | undefined;
+const cluster = await useCluster({
+  groups: [{ name: 'broker-a', settings: ['traceTopicEnable=true'] }],
+});
+const { folder, nameServers } = cluster;
+const broker = cluster.server('broker-a0').address;
 /** Of a message that the group has failed to consume. */
 let failedId = '';
 
 const admin = (...words: readonly string[]): Running =>
-  gantry(['admin', ...words], { cwd: scratch.path, env: { NAMESRV_ADDR: NAME_SERVER } });
+  gantry(['admin', ...words], { cwd: folder, env: { NAMESRV_ADDR: nameServers } });
 
 /** Sends messages, which the group consumes, except one that it gives up. */
 async function populate(): Promise<void> {
   const runtime = nodeRuntime();
-  const nameServers = NAME_SERVER;
   await using producer = Producer.start(runtime, { nameServers });
   const queue = { topic: TOPIC, brokerName: 'broker-a', queueId: 0 };
   for (const place of [15, 16, 17]) {
@@ -79,9 +77,9 @@ async function populate(): Promise<void> {
   await consumed.promise;
   await using inspector = DirectAdmin.start(runtime, LIMITS);
   await using remoting = new RemotingClient(runtime, { callTimeoutMs: 5000 });
-  const address = { address: BROKER, brokerName: queue.brokerName };
+  const address = { address: broker, brokerName: queue.brokerName };
   const [failed] = await inspector.findCopies(address, TOPIC, failedId);
-  await remoting.request(BROKER, brokerRequests.CONSUMER_SEND_MSG_BACK, {
+  await remoting.request(broker, brokerRequests.CONSUMER_SEND_MSG_BACK, {
     header: { offset: failed?.logOffset ?? -1, group: GROUP, delayLevel: -1, originTopic: TOPIC },
   });
 }
@@ -94,32 +92,17 @@ async function openTransaction(): Promise<string> {
   const properties = `TRAN_MSG\u0001true\u0002PGROUP\u0001shop\u0002UNIQ_KEY\u0001${id}\u0002`;
   const header = sendHeader({ topic: TOPIC, producerGroup: 'shop', sysFlag: 4, properties });
   await using remoting = new RemotingClient(nodeRuntime(), { callTimeoutMs: 5000 });
-  await remoting.request(BROKER, brokerRequests.SEND_MESSAGE, { header, body: Buffer.from('a') });
+  await remoting.request(broker, brokerRequests.SEND_MESSAGE, { header, body: Buffer.from('a') });
   return id;
 }
 
 beforeAll(async () => {
-  nameServer = await startNameServer(NAME_SERVER, scratch.path);
-  const options = { traceTopicEnable: true };
-  broker = await startBroker({
-    address: BROKER,
-    folder: scratch.path,
-    nameServer: NAME_SERVER,
-    options,
-  });
-  while (!(await admin('cluster', 'list').done()).includes(BROKER));
   // One queue, so that the page can name a place in it.
   await admin('topic', 'create', TOPIC, '--queues', '1').done();
   await admin('topic', 'create', 'Sessions', '--type', 'LITE').done();
   await admin('group', 'create', 'agents', '--lite-parent', 'Sessions').done();
   await admin('send', '-t', 'Sessions', '--lite-topic', 'session-7', '--body', 'hello').done();
   await populate();
-});
-
-afterAll(async () => {
-  await broker?.[Symbol.asyncDispose]();
-  await nameServer?.[Symbol.asyncDispose]();
-  scratch[Symbol.dispose]();
 });
 
 test('the page has commands', () => {
@@ -143,7 +126,7 @@ test.each(commands.filter(isWatched))('gantry admin %s, until Ctrl-C', async (co
 test('a body goes to a pipe byte for byte, or into a new file', async () => {
   const view = ['message', 'view', failedId, '-t', TOPIC, '--save'];
   expect(await admin(...view, '-').done()).toBe('17');
-  const file = `${scratch.path}/body`;
+  const file = `${folder}/body`;
   await admin(...view, file).done();
   expect(readFileSync(file, 'utf8')).toBe('17');
   expect(await admin(...view, file).done(1)).toContain('there is such a file already');

@@ -4,19 +4,14 @@ import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
 import { ConfigError, loadConfig } from '../config/mod.ts';
 import { keyTable } from '../manifest/mod.ts';
-import { formatAddress, type Log } from '../runtime/mod.ts';
+import { formatAddress } from '../runtime/mod.ts';
 import { nodeRuntime } from '../runtime/node/mod.ts';
+import { silentLog } from '../test/fakes/silent-log.ts';
 import { operatorSchema } from './options.ts';
 import { startOperator } from './start.ts';
 
 const folders: string[] = [];
 const noKeys = { role: 'none', options: {}, elsewhere: { ignored: [], refused: {} } };
-const silent: Log = {
-  info: () => undefined,
-  warn: () => undefined,
-  error: () => undefined,
-  with: () => silent,
-};
 const host = { name: 'pod', address: '10.0.0.1', homeFolder: '/home/x', environment: {} };
 
 afterEach(() => {
@@ -65,7 +60,7 @@ test('without an API server it serves its management port, says what it waits fo
     'bindAddress=127.0.0.1',
     'managementPort=0',
   );
-  const runtime = nodeRuntime({ log: silent });
+  const runtime = nodeRuntime({ log: silentLog });
   const none = keyTable(noKeys);
   const keys = { broker: none, nameServer: none, controller: none, proxy: none };
   const operator = await startOperator(runtime, config, { version: '0.0.0', keys });

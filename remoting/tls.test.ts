@@ -5,7 +5,6 @@ import { describe, expect, test } from 'vitest';
 import { bodyLimits, nameServerRequests } from '../protocol/mod.ts';
 import {
   Certificates,
-  type Log,
   makeCertificate,
   type PemFiles,
   type Runtime,
@@ -21,6 +20,7 @@ import {
   lockedServerKey,
   writeServerFiles,
 } from '../test/fakes/certificates.ts';
+import { silentLog } from '../test/fakes/silent-log.ts';
 import { dispatcher } from './dispatcher.ts';
 import { RemotingClient, type RemotingClientOptions } from './remoting-client.ts';
 import { RemotingServer } from './server.ts';
@@ -29,7 +29,6 @@ import type { ServerTls } from './tls-server.ts';
 
 const { GET_KV_CONFIG } = nameServerRequests;
 const trusting = clientTls({ trusted: authority });
-const quiet: Log = { info: () => {}, warn: () => {}, error: () => {}, with: () => quiet };
 
 function serverTls(
   runtime: Runtime,
@@ -89,7 +88,7 @@ describe('TLS', () => {
   test('carries them over a real connection', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'gantry-tls-'));
     try {
-      const runtime = nodeRuntime({ log: quiet });
+      const runtime = nodeRuntime({ log: silentLog });
       await using server = await serve(runtime, serverTls(runtime, {}, folder), '127.0.0.1');
       const large = Buffer.alloc(3_000_000, 'large ');
       expect((await ask(runtime, server, { tls: trusting }, large)).equals(large)).toBe(true);

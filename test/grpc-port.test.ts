@@ -8,12 +8,11 @@ import { expect, onTestFinished, test } from 'vitest';
 import { GrpcServer, type Method } from '../grpc/mod.ts';
 import { nameServerRequests } from '../protocol/mod.ts';
 import { dispatcher, RemotingServer, serverTlsOf } from '../remoting/mod.ts';
-import type { Log } from '../runtime/mod.ts';
 import { nodeRuntime } from '../runtime/node/mod.ts';
+import { silentLog } from './fakes/silent-log.ts';
 
 const host = '127.0.0.1';
 const PROXY = 'PROXY TCP4 192.0.2.7 192.0.2.8 1 2\r\n';
-const quiet: Log = { info: () => {}, warn: () => {}, error: () => {}, with: () => quiet };
 /** Answers with the client's host, and enough spaces to need several writes. */
 const who: Method = {
   isClientStream: false,
@@ -25,7 +24,7 @@ const who: Method = {
 };
 
 async function start(mode: 'permissive' | 'enforcing') {
-  const runtime = nodeRuntime({ log: quiet });
+  const runtime = nodeRuntime({ log: silentLog });
   const grpc = new GrpcServer(runtime, {
     methods: new Map([['/t/Who', who]]),
     metadataNames: [],

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
-import { assert, type Log, type Runtime, sleep } from '../../../runtime/mod.ts';
+import { assert, type Runtime, sleep } from '../../../runtime/mod.ts';
 import { simulated } from '../../../simulation/mod.ts';
+import { silentLog } from '../../../test/fakes/silent-log.ts';
 import { ApiServer } from '../api/api-server.ts';
 import type { ApiRequest, ApiResponse, Transport } from '../api/transport.ts';
 import { KubeError } from '../errors.ts';
@@ -8,13 +9,6 @@ import type { KubeObject } from '../objects/object.ts';
 import { type Resource, resources } from '../objects/resources.ts';
 import { Reflector, type RestartCause } from './reflector.ts';
 import { ALL, Store } from './store.ts';
-
-const silent: Log = {
-  info: () => undefined,
-  warn: () => undefined,
-  error: () => undefined,
-  with: () => silent,
-};
 
 const unanswered = () => new KubeError('cut', { status: 0, reason: 'Unanswered' });
 const timedOut = () => new KubeError('silence', { status: 0, reason: 'Timeout' });
@@ -56,7 +50,7 @@ class Script {
       stream: (request, onLine) => this.#stream(request, onLine),
       close: () => undefined,
     };
-    const parts = { ...runtime, log: silent, server: new ApiServer(runtime, transport) };
+    const parts = { ...runtime, log: silentLog, server: new ApiServer(runtime, transport) };
     const place = { scope: ALL, store: this.store };
     this.reflector = new Reflector(resource, place, parts, {
       onRestart: (cause) => {

@@ -1,17 +1,11 @@
 import { expect, test } from 'vitest';
-import { type Clock, type Log, type Runtime, sleep } from '../../../runtime/mod.ts';
+import { type Clock, type Runtime, sleep } from '../../../runtime/mod.ts';
 import { simulated } from '../../../simulation/mod.ts';
+import { silentLog } from '../../../test/fakes/silent-log.ts';
 import { ApiServer } from '../api/api-server.ts';
 import type { ApiRequest, ApiResponse, Transport } from '../api/transport.ts';
 import { KubeError } from '../errors.ts';
 import { LEASE_MS, LeaderElection, RENEW_MS, RETRY_MS } from './leader-election.ts';
-
-const silent: Log = {
-  info: () => undefined,
-  warn: () => undefined,
-  error: () => undefined,
-  with: () => silent,
-};
 
 type Spec = Readonly<Record<string, unknown>>;
 
@@ -84,7 +78,7 @@ function candidate(runtime: Runtime, server: LeaseServer, identity: string): Can
     stream: () => Promise.reject(new Error('elections do not watch')),
     close: () => undefined,
   };
-  const parts = { ...runtime, log: silent };
+  const parts = { ...runtime, log: silentLog };
   const options = { namespace: 'ns', name: 'lease', identity };
   return { election: new LeaderElection(parts, new ApiServer(runtime, transport), options), cable };
 }

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { MetricsRegistry } from '../../../metrics/mod.ts';
-import { type Log, type Runtime, sleep } from '../../../runtime/mod.ts';
+import { type Runtime, sleep } from '../../../runtime/mod.ts';
 import { simulated } from '../../../simulation/mod.ts';
+import { silentLog } from '../../../test/fakes/silent-log.ts';
 import type { ClusterAccess } from '../../admin/mod.ts';
 import { operatorMeter } from '../../metrics.ts';
 import { ApiServer } from '../api/api-server.ts';
@@ -10,13 +11,6 @@ import { BehindError } from '../errors.ts';
 import { resources } from '../objects/resources.ts';
 import type { Context, Outcome, Reconciler } from './reconciler.ts';
 import { Reconcilers } from './reconcilers.ts';
-
-const silent: Log = {
-  info: () => undefined,
-  warn: () => undefined,
-  error: () => undefined,
-  with: () => silent,
-};
 
 const { topics } = resources;
 
@@ -57,7 +51,7 @@ function working(runtime: Runtime, reconcile: (context: Context) => Promise<Outc
     },
   };
   const reconcilers = new Reconcilers(
-    { ...runtime, log: silent },
+    { ...runtime, log: silentLog },
     new ApiServer(runtime, transport),
     {
       reconcilers: [reconciler],

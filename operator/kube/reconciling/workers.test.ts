@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { MetricsRegistry } from '../../../metrics/mod.ts';
-import { AssertionError, type Log } from '../../../runtime/mod.ts';
+import { AssertionError } from '../../../runtime/mod.ts';
 import { simulated } from '../../../simulation/mod.ts';
+import { silentLog } from '../../../test/fakes/silent-log.ts';
 import type { ClusterAccess } from '../../admin/mod.ts';
 import { operatorMeter } from '../../metrics.ts';
 import { ApiServer } from '../api/api-server.ts';
@@ -20,12 +21,6 @@ const topic = {
   apiVersion: topics.apiVersion,
   kind: topics.kind,
   metadata: { ...key, uid: 'u', resourceVersion: '1', creationTimestamp: '' },
-};
-const silent: Log = {
-  info: () => undefined,
-  warn: () => undefined,
-  error: () => undefined,
-  with: () => silent,
 };
 const refused = new KubeError('no', { status: 403, reason: 'Forbidden' });
 
@@ -48,7 +43,7 @@ const attempt = (reconcile: () => never, answer: () => Promise<never>) =>
     const workers = new KindWorkers(reconciler, {
       clock,
       random,
-      log: silent,
+      log: silentLog,
       server,
       caches: { of: () => store as never },
       expectations: new WriteExpectations(() => undefined),

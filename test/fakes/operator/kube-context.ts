@@ -22,16 +22,10 @@ import {
   resources,
   type Verb,
 } from '../../../operator/kube/mod.ts';
-import { assert, type Log } from '../../../runtime/mod.ts';
+import { assert } from '../../../runtime/mod.ts';
+import { silentLog } from '../silent-log.ts';
 
 type Json = Record<string, unknown>;
-
-const SILENT: Log = {
-  info: () => undefined,
-  warn: () => undefined,
-  error: () => undefined,
-  with: () => SILENT,
-};
 
 export class KubeContext {
   /** `apply brokersets shop/orders-main`, in order. */
@@ -54,7 +48,7 @@ export class KubeContext {
   constructor(access: Partial<ClusterAccess> = {}) {
     this.context = {
       signal: new AbortController().signal,
-      log: SILENT,
+      log: silentLog,
       client: this.#client(),
       caches: { of: (resource) => this.#cache(resource) as never },
       events: {

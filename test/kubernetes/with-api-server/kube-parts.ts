@@ -9,15 +9,9 @@ import {
   kubeClient,
   loadCredentials,
 } from '../../../operator/kube/mod.ts';
-import type { Log, Runtime } from '../../../runtime/mod.ts';
+import type { Runtime } from '../../../runtime/mod.ts';
 import { nodeRuntime } from '../../../runtime/node/mod.ts';
-
-const silent: Log = {
-  info: () => undefined,
-  warn: () => undefined,
-  error: () => undefined,
-  with: () => silent,
-};
+import { silentLog } from '../../fakes/silent-log.ts';
 
 export interface Connected extends Disposable {
   readonly runtime: Runtime;
@@ -26,7 +20,7 @@ export interface Connected extends Disposable {
 }
 
 export async function connect(kubeconfig: string): Promise<Connected> {
-  const runtime = nodeRuntime({ log: silent });
+  const runtime = nodeRuntime({ log: silentLog });
   const { clock } = runtime;
   const { credentials } = await loadCredentials(kubeconfig, {
     clock,

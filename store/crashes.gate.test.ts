@@ -13,7 +13,6 @@ import {
   WHOLE_BATCH,
 } from '../protocol/mod.ts';
 import { assert, makeDurableFolder, type Runtime, replaceFile, sleep } from '../runtime/mod.ts';
-import { brokenPromises, type Placed } from '../simulation/checks/lost-messages.ts';
 import { forbidGlobals } from '../simulation/core/forbidden-globals.ts';
 import { isExpected } from '../simulation/faults/expected-exits.ts';
 import { injectFaults } from '../simulation/faults/fault-injector.ts';
@@ -48,6 +47,12 @@ interface Plan {
   readonly always: readonly Trouble[];
   /** The disk says it has synced and has not. */
   readonly syncsNothing?: boolean;
+}
+
+interface Placed {
+  readonly queueId: number;
+  readonly queueOffset: number;
+  readonly body: string;
 }
 
 /** The confirmed messages and counters, kept across restarts. */
@@ -177,9 +182,8 @@ async function work(
   if (load.losesIndex && runtime.random.below(2) === 0) await runtime.disk.remove(`${ROOT}/index`);
   const store = await MessageStore.open(runtime, options);
   ledger.starts++;
-  const stored = readAll(store, load.queues);
   const { confirmed } = ledger;
-  ledger.broken.push(...brokenPromises({ stored, acknowledged: confirmed, seen: [] }));
+  ledger.broken.push(...findLost(readAll(store, load.queues), confirmed));
   let unsought = confirmed.slice(-100);
   const waiting: (Placed & { readonly logEnd: number })[] = [];
   store.observe({
@@ -291,6 +295,16 @@ function readAll(store: MessageStore, queues: number): Placed[] {
     }
   }
   return stored;
+}
+
+/** The offsets of a queue follow each other from 0 on, and each confirmed message is at its place. */
+function findLost(stored: readonly Placed[], confirmed: readonly Placed[]): string[] {
+  const queues = Map.groupBy(stored, ({ queueId }) => queueId);
+  const isInPlace = ({ body, queueId, queueOffset }: Placed): boolean =>
+    queues.get(queueId)?.[queueOffset]?.body === body;
+  return [...stored, ...confirmed]
+    .filter((message) => !isInPlace(message))
+    .map(({ body, queueId, queueOffset }) => `${keyOf(body)} is not at ${queueId}@${queueOffset}`);
 }
 
 /** Every message in the log must be found in the index. */

@@ -2,7 +2,6 @@
 import { brokerRequests, decodeRecords, PULL_FLAG, responseCodes } from '../../protocol/mod.ts';
 import { RemoteRefusal, RemotingClient } from '../../remoting/mod.ts';
 import { type Runtime } from '../../runtime/mod.ts';
-import type { Placed } from '../checks/lost-messages.ts';
 
 export const TOPIC = 'orders';
 /** The consumer group of all readers. */
@@ -12,15 +11,21 @@ const FOUND = 0;
 /** Pull answers without messages: nothing found, retry, or offset moved. */
 const EMPTY = [19, 20, 21];
 
+export interface Pulled {
+  readonly body: string;
+  /** The time from its creation until the broker stored it. */
+  readonly ageMs: number;
+}
+
 /** Pulls all messages of a queue. */
 export async function readAll(
   runtime: Runtime,
   broker: string,
   queueId: number,
   topic = TOPIC,
-): Promise<Placed[]> {
+): Promise<Pulled[]> {
   const client = new RemotingClient(runtime, { callTimeoutMs: 3_000 });
-  const all: Placed[] = [];
+  const all: Pulled[] = [];
   try {
     for (let offset = 0; ;) {
       const place = { topic, queueId, offset, suspendMs: 0 };
@@ -75,8 +80,6 @@ export async function pull(
   const records = reply.code === FOUND ? [...decodeRecords(reply.body)] : [];
   return {
     messages: records.map((record) => ({
-      queueId: record.queueId,
-      queueOffset: record.queueOffset,
       logOffset: record.logOffset,
       body: record.body.toString(),
       ageMs: record.storeTimestamp - Number(record.bornTimestamp),

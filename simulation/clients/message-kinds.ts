@@ -11,8 +11,7 @@ import { heartbeatData } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, type Command, retryTopic } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
-import type { Placed } from '../checks/lost-messages.ts';
-import { pull, READERS, readAll, TOPIC } from './clients.ts';
+import { type Pulled, pull, READERS, readAll, TOPIC } from './clients.ts';
 import { BATCH_TOPIC, createSpecialTopics, STATIC_TOPIC } from './special-topics.ts';
 
 const LEVELS_MS = [1000, 3000];
@@ -122,7 +121,7 @@ export class MessageKinds {
 
   /** Reads all messages and compares them with what the broker acknowledged. */
   async compare(runtime: Runtime, broker: string): Promise<KindsOutcome> {
-    const queues: Placed[][] = [];
+    const queues: Pulled[][] = [];
     for (let queueId = 0; queueId < QUEUES; queueId++) {
       for (const topic of [TOPIC, BATCH_TOPIC, STATIC_TOPIC]) {
         queues.push(await readAll(runtime, broker, queueId, topic));
@@ -147,7 +146,7 @@ export class MessageKinds {
         ...repeated.filter((body) => this.#kindOf(body) === 'idempotent'),
         ...this.#unfiltered,
       ],
-      early: orders.flatMap(({ body, ageMs = 0 }) => {
+      early: orders.flatMap(({ body, ageMs }) => {
         const delayMs = this.#acknowledged.get(body)?.delayMs ?? 0;
         // Messages without a delay get the time at which the broker's turn began.
         const isEarly = delayMs > 0 && ageMs < delayMs - SKEW_MS;

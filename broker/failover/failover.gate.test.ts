@@ -16,6 +16,8 @@ import { type Host } from '../../simulation/mod.ts';
 import { type Settings } from '../../test/cluster/spec.ts';
 import { pullHeader, requestOf, sendHeader } from '../../test/fakes/broker-world.ts';
 
+const BALANCED = ['groupListenPort=10913', 'groupAddress=balancer:10913'];
+
 interface Question {
   readonly fields?: Record<string, string>;
   readonly body?: Buffer;
@@ -30,6 +32,14 @@ class World extends SimulatedCluster {
   constructor() {
     super({ groups: [], controllers: 1, settings: { broker: ['brokerClusterName=c'] } });
     this.start();
+  }
+
+  /** Resolves when these brokers have had the time to get in sync. */
+  static async of(names: readonly string[], settings?: Settings): Promise<World> {
+    const world = new World();
+    for (const name of names) world.add(name, settings);
+    await world.simulation.run(4000);
+    return world;
   }
 
   add(name: string, settings: Settings = []): Host {
@@ -62,9 +72,7 @@ class World extends SimulatedCluster {
 }
 
 test('the next master goes on soon, with all that was acknowledged', async () => {
-  const world = new World();
-  for (const name of ['a', 'b', 'c']) world.add(name);
-  await world.simulation.run(4000);
+  const world = await World.of(['a', 'b', 'c']);
   const first = await world.master();
   world.brokers.get(first)?.kill();
   await world.simulation.run(300);
@@ -78,9 +86,7 @@ test('the next master goes on soon, with all that was acknowledged', async () =>
 });
 
 test('timed messages are delivered by the next masters: all of them, none early', async () => {
-  const world = new World();
-  for (const name of ['a', 'b', 'c']) world.add(name);
-  await world.simulation.run(4000);
+  const world = await World.of(['a', 'b', 'c']);
   const count = 40;
   const first = await world.master();
   const times: number[] = [];
@@ -169,9 +175,7 @@ test('while its replicas are late, a new master lets each send wait a moment, fo
 });
 
 test('a master that stops lets another one take over, and one that is asked does too', async () => {
-  const world = new World();
-  for (const name of ['a', 'b', 'c']) world.add(name);
-  await world.simulation.run(4000);
+  const world = await World.of(['a', 'b', 'c']);
   const first = await world.master();
   const handOver = brokerRequests.HAND_OVER.code;
   const answer = await world.ask(first, handOver);
@@ -187,9 +191,7 @@ test('a master that stops lets another one take over, and one that is asked does
 });
 
 test('a client that asks the master to hand over is answered, also by the address of the group', async () => {
-  const world = new World();
-  for (const name of ['a', 'b', 'c']) world.add(name, ['groupListenPort=10913']);
-  await world.simulation.run(4000);
+  const world = await World.of(['a', 'b', 'c'], ['groupListenPort=10913']);
   for (const port of [10_911, 10_913]) {
     const { code } = await world.ask(await world.master(), brokerRequests.HAND_OVER.code, { port });
     expect(code).toBe(responseCodes.SUCCESS);
@@ -198,9 +200,7 @@ test('a client that asks the master to hand over is answered, also by the addres
 });
 
 test('a group goes on when the controllers have lost their state', async () => {
-  const world = new World();
-  for (const name of ['a', 'b']) world.add(name);
-  await world.simulation.run(4000);
+  const world = await World.of(['a', 'b']);
   const before = await world.master();
   world.controller.kill();
   await world.simulation.settle(world.controller.boot().disk.remove('/data/controller'));
@@ -213,9 +213,7 @@ test('a group goes on when the controllers have lost their state', async () => {
 });
 
 test('a master whose disk is full lets a replica with room take over', async () => {
-  const world = new World();
-  for (const name of ['a', 'b', 'c']) world.add(name);
-  await world.simulation.run(4000);
+  const world = await World.of(['a', 'b', 'c']);
   const first = await world.master();
   const faults = world.brokers.get(first)?.diskFaults;
   if (faults !== undefined) faults.full = true;
@@ -239,9 +237,7 @@ test('a master whose syncs do not end lets a replica take over', async () => {
 });
 
 test('a new master keeps senders waiting until a replica follows it', async () => {
-  const world = new World();
-  for (const name of ['a', 'b', 'c']) world.add(name, ['minInSyncReplicas=2']);
-  await world.simulation.run(4000);
+  const world = await World.of(['a', 'b', 'c'], ['minInSyncReplicas=2']);
   world.brokers.get(await world.master())?.kill();
   await world.simulation.run(10);
   const codes: number[] = [];
@@ -253,9 +249,7 @@ test('a new master keeps senders waiting until a replica follows it', async () =
 });
 
 test('a broker that starts shows consumers nothing that an election could take back', async () => {
-  const world = new World();
-  for (const name of ['a', 'b']) world.add(name, ['slaveReadEnable=true', 'slaveTimeout=300']);
-  await world.simulation.run(4000);
+  const world = await World.of(['a', 'b'], ['slaveReadEnable=true', 'slaveTimeout=300']);
   const master = await world.master();
   for (const [name, host] of world.brokers) if (name !== master) host.kill();
   world.controller.kill();
@@ -270,9 +264,7 @@ test('a broker that starts shows consumers nothing that an election could take b
 });
 
 test('the settings show the role, and can be sent back as they are', async () => {
-  const world = new World();
-  for (const name of ['a', 'b']) world.add(name);
-  await world.simulation.run(4000);
+  const world = await World.of(['a', 'b']);
   const master = await world.master();
   const rolesOf = async (name: string): Promise<string[]> => {
     const { body } = await world.ask(name, brokerRequests.GET_BROKER_CONFIG.code);
@@ -294,10 +286,7 @@ test('the settings show the role, and can be sent back as they are', async () =>
 });
 
 test('clients reach the master by the port of the group on any broker', async () => {
-  const world = new World();
-  const balanced = ['groupListenPort=10913', 'groupAddress=balancer:10913'];
-  for (const name of ['a', 'b', 'c']) world.add(name, balanced);
-  await world.simulation.run(4000);
+  const world = await World.of(['a', 'b', 'c'], BALANCED);
   const sendByEach = async (): Promise<number[]> => {
     const codes: number[] = [];
     for (const name of world.brokers.keys()) codes.push((await world.send(name, 10_913)).code);
@@ -314,10 +303,7 @@ test('clients reach the master by the port of the group on any broker', async ()
 
 // Otherwise message groups and lite topics move to other broker groups, and lose their order.
 test('a group stays in the routes while its last broker takes over its address', async () => {
-  const world = new World();
-  const balanced = ['groupListenPort=10913', 'groupAddress=balancer:10913'];
-  for (const name of ['a', 'b']) world.add(name, balanced);
-  await world.simulation.run(4000);
+  const world = await World.of(['a', 'b'], BALANCED);
   const first = await world.master();
   world.brokers.get(first)?.kill();
   const { code } = nameServerRequests.GET_ROUTEINFO_BY_TOPIC;
@@ -336,10 +322,8 @@ test.each([
   [0, 2],
   [5000, 1],
 ])('with groupReconnectMillis=%i, %i connections outlast an election', async (ms, count) => {
-  const world = new World();
   const options = ['groupListenPort=10913', `groupReconnectMillis=${ms}`];
-  for (const name of ['a', 'b', 'c']) world.add(name, options);
-  await world.simulation.run(4000);
+  const world = await World.of(['a', 'b', 'c'], options);
   const first = await world.master();
   world.brokers.get(first)?.kill();
   await world.simulation.run(2000);
@@ -352,9 +336,7 @@ test.each([
 });
 
 test('brokers that only miss the controllers still pass clients on to the master', async () => {
-  const world = new World();
-  for (const name of ['a', 'b', 'c']) world.add(name, ['groupListenPort=10913']);
-  await world.simulation.run(4000);
+  const world = await World.of(['a', 'b', 'c'], ['groupListenPort=10913']);
   await world.master();
   world.controller.kill();
   // Longer than a master that has nothing to send is silent.
@@ -365,10 +347,7 @@ test('brokers that only miss the controllers still pass clients on to the master
 });
 
 test('a master that is cut off sends the clients of the group to the other brokers', async () => {
-  const world = new World();
-  const balanced = ['groupListenPort=10913', 'groupAddress=balancer:10913'];
-  for (const name of ['a', 'b', 'c']) world.add(name, balanced);
-  await world.simulation.run(4000);
+  const world = await World.of(['a', 'b', 'c'], BALANCED);
   const first = await world.master();
   const others = [...world.brokers.keys()].filter((name) => name !== first);
   const { network } = world.simulation;

@@ -1,12 +1,12 @@
 /** What `make power-cuts` has found on a real file system, for a broker without replicas. */
 
 import { expect, test } from 'vitest';
-import { heartbeatData } from '../protocol/bodies/mod.ts';
 import { formatProperties, SYS_FLAG } from '../protocol/mod.ts';
 import { SMALL_FILES } from '../simulation/clusters/servers.ts';
 import { SimulatedCluster } from '../simulation/clusters/simulated-cluster.ts';
 import { singleBroker } from '../simulation/clusters/specs.ts';
 import { GroupClient } from '../simulation/life/group-client.ts';
+import { heartbeatOf } from '../simulation/life/transactions.ts';
 
 /** Each seed decides in another way what a cut leaves of the data that is not synced. */
 const SEEDS = [1, 2, 3, 4, 5, 6];
@@ -80,13 +80,7 @@ test.each(SEEDS)('a transaction whose commit is lost is checked again, seed %d',
   await simulation.run(400);
   await cutPower();
 
-  const producerDataSet = [{ groupName: 'senders' }];
-  const body = heartbeatData.encode({
-    ...heartbeatData.fallback(),
-    clientID: 'a',
-    producerDataSet,
-  });
-  await simulation.settle(client.change('HEART_BEAT', {}, body.toString()));
+  await simulation.settle(client.change('HEART_BEAT', {}, heartbeatOf('senders')));
   await simulation.run(5000);
   expect(await endOf('orders')).toBe(1);
 });

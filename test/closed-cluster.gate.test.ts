@@ -275,17 +275,7 @@ describe('a closed cluster', () => {
       const other = await cluster.addUser('other', 'Allow Pub Topic:bills');
       await cluster.send(shop, 'orders');
       const i = 'TRAN_MSG\u0001true\u0002PGROUP\u0001shop\u0002UNIQ_KEY\u0001A\u0002';
-      const sent = {
-        a: 'shop',
-        b: 'orders',
-        c: 'TBW102',
-        d: '1',
-        e: '0',
-        f: '4',
-        g: '1',
-        h: '0',
-        i,
-      };
+      const sent = { ...SEND, a: 'shop', b: 'orders', f: '4', i };
       const half = await cluster.call(shop, { code: 310, fields: sent, body: Buffer.from('x') });
       const fields = {
         topic: 'RMQ_SYS_TRANS_HALF_TOPIC',

@@ -57,7 +57,7 @@ async function refusedCalls(it: ClosedCluster, who: Credentials, topic: string):
       if (code === responseCodes.NO_PERMISSION) refused.push(name);
     }
   }
-  const route = { code: nameServerRequests.GET_ROUTEINFO_BY_TOPIC.code, fields };
+  const route = { code: nameServerRequests.GET_ROUTEINFO_BY_TOPIC.code, fields: { topic } };
   if ((await it.call(who, route, 'proxy0:8080')).code === responseCodes.NO_PERMISSION) {
     refused.push('route');
   }

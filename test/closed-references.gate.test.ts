@@ -20,6 +20,7 @@ import {
   TOPIC,
 } from '../simulation/clusters/proxied-cluster.ts';
 import { NAME_SERVER } from '../simulation/clusters/specs.ts';
+import { requestOf, topicOf } from '../simulation/life/group-client.ts';
 import { ADMIN, SERVERS } from './cluster/spec.ts';
 import type { ClosedCluster } from './fakes/closed-cluster.ts';
 import { withClosedCluster } from './fakes/closed-cluster.ts';
@@ -82,18 +83,7 @@ test('a producer that joined while the broker only logged is asked only after it
 test('a pull and a pop wait for 30 s at most, so that they do not outlive the rights of their user', () =>
   withClosedCluster({}, async (cluster) => {
     await cluster.send(ADMIN, 'orders');
-    await cluster.call(ADMIN, {
-      code: 17,
-      fields: {
-        topic: 'quiet',
-        defaultTopic: 'TBW102',
-        readQueueNums: '1',
-        writeQueueNums: '1',
-        perm: '6',
-        topicFilterType: 'SINGLE_TAG',
-        order: 'false',
-      },
-    });
+    await cluster.call(ADMIN, requestOf('UPDATE_AND_CREATE_TOPIC', topicOf('quiet')));
     const client = new RemotingClient(cluster.runtimeOf(ADMIN));
     const common = { consumerGroup: 'billing', topic: 'orders', queueId: '0', maxMsgNums: '1' };
     const day = '86400000';

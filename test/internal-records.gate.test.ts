@@ -2,8 +2,9 @@
 import { expect, test } from 'vitest';
 import * as protocol from '../protocol/mod.ts';
 import { RemotingClient } from '../remoting/mod.ts';
+import { pushHeartbeatOf, topicOf } from '../simulation/life/group-client.ts';
 import { BROKER_AT, pullHeader, sendHeader } from './fakes/broker-world.ts';
-import { ordersHeader, type PopWorld, withPop } from './fakes/pop-world.ts';
+import { type PopWorld, withPop } from './fakes/pop-world.ts';
 
 const { brokerRequests, decodeRecord, encodeRecord, PROPERTY } = protocol;
 const JOURNALS = [
@@ -46,7 +47,7 @@ async function fillLog(world: PopWorld): Promise<void> {
   const properties = 'TRAN_MSG\u0001true\u0002PGROUP\u0001producers\u0002UNIQ_KEY\u0001AB\u0002';
   await send(['the half message'], { properties, sysFlag: 4 });
   await send(['the plain message']);
-  for (const topic of JOURNALS) await ask('UPDATE_AND_CREATE_TOPIC', { ...ordersHeader(1), topic });
+  for (const topic of JOURNALS) await ask('UPDATE_AND_CREATE_TOPIC', topicOf(topic));
   await wait(2000);
   const half = recordsOf(world).find(
     ({ topic }) => topic === protocol.HALF_TOPIC,
@@ -93,12 +94,7 @@ async function requestsThatGive(
       connection.send({ ...command, code: 0, flag: protocol.ANSWER_FLAG, body: Buffer.from('{}') });
     },
   });
-  const consumer = {
-    groupName: 'members',
-    consumeType: 'CONSUME_PASSIVELY',
-    messageModel: 'CLUSTERING',
-  };
-  const beat = Buffer.from(JSON.stringify({ clientID: 'member', consumerDataSet: [consumer] }));
+  const beat = Buffer.from(pushHeartbeatOf('member', 'members'));
   await member.request(BROKER_AT, brokerRequests.HEART_BEAT, { header: {}, body: beat });
   const names: string[] = [];
   for (const [name, { code }] of READING) {

@@ -14,11 +14,12 @@ import { STORE } from '../simulation/clusters/servers.ts';
 import { NAME_SERVER } from '../simulation/clusters/specs.ts';
 import { Prng } from '../simulation/core/prng.ts';
 import type { Host } from '../simulation/host.ts';
+import { seeds } from '../simulation/seeds.ts';
 import { ADMIN, SERVERS } from './cluster/spec.ts';
 import type { ClosedCluster } from './fakes/closed-cluster.ts';
 import { withClosedCluster } from './fakes/closed-cluster.ts';
 import { FakeInvocation } from './fakes/invocation.ts';
-import { byLevel, firstSeed } from './levels/level.ts';
+import { byLevel } from './levels/level.ts';
 import { Scratch } from './processes/scratch.ts';
 
 const LIMITS = { connectTimeoutMs: 3000, callTimeoutMs: 5000, connectionsMax: 1 };
@@ -234,12 +235,9 @@ test('a user changes its own password, also if the copy comes before the command
     expect(terminal.noted).toEqual(['Changed user admin on group, other']);
   }));
 
-const seeds = Array.from(
-  { length: byLevel({ quick: 1, gate: 2, search: 60 }) },
-  (_, at) => firstSeed + at,
-);
+const SEEDS = seeds({ quick: 1, gate: 2, search: 60 });
 
-test.each(seeds)('groups agree after crashes, restores, new disks and failovers: seed %i', (seed) =>
+test.each(SEEDS)('groups agree after crashes, restores, new disks and failovers: seed %i', (seed) =>
   withClosedCluster({}, async (it) => {
     const prng = new Prng(seed);
     const hosts = [await it.startGroup('g0')];
@@ -278,7 +276,7 @@ test.each(seeds)('groups agree after crashes, restores, new disks and failovers:
   }),
 );
 
-test.each(seeds)('older users reach groups that begin while others are down: seed %i', (seed) =>
+test.each(SEEDS)('older users reach groups that begin while others are down: seed %i', (seed) =>
   withClosedCluster({}, async (it) => {
     const prng = new Prng(seed);
     const hosts = [await it.startGroup('g0', OLD), await it.startGroup('g1', OLD)];

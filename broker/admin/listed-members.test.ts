@@ -1,20 +1,9 @@
 import { expect, test } from 'vitest';
 import { consumerConnection } from '../../protocol/bodies/mod.ts';
-import { GroupClient } from '../../simulation/life/group-client.ts';
+import { GroupClient, pushHeartbeatOf } from '../../simulation/life/group-client.ts';
 import { Group } from '../../test/fakes/group-world.ts';
 
-const HEARTBEAT = JSON.stringify({
-  clientID: 'same',
-  consumerDataSet: [
-    {
-      groupName: 'readers',
-      consumeFromWhere: 'CONSUME_FROM_LAST_OFFSET',
-      consumeType: 'CONSUME_PASSIVELY',
-      messageModel: 'CLUSTERING',
-      subscriptionDataSet: [],
-    },
-  ],
-});
+const HEARTBEAT = pushHeartbeatOf('same', 'readers');
 
 test.each([
   ['the group port', 0, () => 'groupListenPort=10913'],

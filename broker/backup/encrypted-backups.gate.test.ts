@@ -1,6 +1,7 @@
 /** Backups with keys, and in a bucket that lets brokers neither remove nor replace objects. */
 import { expect, test } from 'vitest';
 import { STORE } from '../../simulation/clusters/servers.ts';
+import { topicOf } from '../../simulation/life/group-client.ts';
 import { BACKED_UP, BackupWorld } from '../../test/s3/backup-world.ts';
 import { ENCRYPTING, idOf, KEY_PATH, keyLine } from '../../test/stores/keys.ts';
 import { keyIdOfObject } from './catalog.ts';
@@ -29,14 +30,11 @@ async function start(first: string, more: readonly string[] = []) {
     for (let count = 0; count < 7; count++) await world.send(host, 'private', { bytes: 20_000 });
     await world.backUp(host);
   };
-  const queues = { readQueueNums: 1, writeQueueNums: 1, perm: 6, defaultTopic: 'TBW102' };
-  const kind = { topicFilterType: 'SINGLE_TAG', attributes: '+cleanup.policy=COMPACTION' };
-  await world.call(host, 'UPDATE_AND_CREATE_TOPIC', {
-    topic: 'prices',
-    order: false,
-    ...queues,
-    ...kind,
-  });
+  await world.call(
+    host,
+    'UPDATE_AND_CREATE_TOPIC',
+    topicOf('prices', '+cleanup.policy=COMPACTION'),
+  );
   await world.call(host, 'AUTH_CREATE_USER', { username: 'shop' }, { password: 'private' });
   await world.send(host, 'private price', { topic: 'prices', properties: 'KEYS\u0001a\u0002' });
   await fill();

@@ -1,5 +1,6 @@
 /** Clusters that share a folder by mistake never remove each other's backups. */
 import { expect, test } from 'vitest';
+import { topicOf } from '../../simulation/life/group-client.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { BACKED_UP, BackupWorld } from '../../test/s3/backup-world.ts';
 import { ENCRYPTING, KEY_PATH, keyLine } from '../../test/stores/keys.ts';
@@ -106,10 +107,11 @@ test.each(['/backups/', '/compacted/'])(
   async (folder) => {
     const world = new BackupWorld();
     const host = await world.startAlone([...BACKED_UP, 'fileReservedTime=0']);
-    const queues = { readQueueNums: 1, writeQueueNums: 1, perm: 6, defaultTopic: 'TBW102' };
-    const kind = { topicFilterType: 'SINGLE_TAG', attributes: '+cleanup.policy=COMPACTION' };
-    const topic = { topic: 'prices', order: false, ...queues, ...kind };
-    await world.call(host, 'UPDATE_AND_CREATE_TOPIC', topic);
+    await world.call(
+      host,
+      'UPDATE_AND_CREATE_TOPIC',
+      topicOf('prices', '+cleanup.policy=COMPACTION'),
+    );
     await world.send(host, 'price', { topic: 'prices', properties: 'KEYS\u0001a\u0002' });
     for (let count = 0; count < 8; count++) await world.send(host, 'filler', { bytes: 20_000 });
     await world.backUp(host);

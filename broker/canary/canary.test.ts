@@ -11,6 +11,7 @@ import {
 import { RemotingClient } from '../../remoting/mod.ts';
 import { type Clock, sleep } from '../../runtime/mod.ts';
 import { PopClient } from '../../simulation/clients/pop-client.ts';
+import { topicOf } from '../../simulation/life/group-client.ts';
 import {
   BROKER_AT,
   type BrokerWorld,
@@ -18,7 +19,6 @@ import {
   sendHeader,
   withBroker,
 } from '../../test/fakes/broker-world.ts';
-import { ordersHeader } from '../../test/fakes/pop-world.ts';
 
 type Requests = typeof brokerRequests;
 
@@ -145,7 +145,7 @@ type World = ReturnType<typeof toolsOf> & { readonly stable: Consumer; readonly 
 function withCanary(body: (world: World) => Promise<void>): Promise<void> {
   return withBroker([], async (world) => {
     const tools = toolsOf(world);
-    await world.ask('UPDATE_AND_CREATE_TOPIC', ordersHeader(1));
+    await world.ask('UPDATE_AND_CREATE_TOPIC', topicOf('orders'));
     await tools.setGroup(RULE);
     await body({
       ...tools,

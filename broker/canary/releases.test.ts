@@ -3,18 +3,15 @@ import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts
 import { singleBroker } from '../../simulation/clusters/specs.ts';
 import { GroupClient } from '../../simulation/life/group-client.ts';
 import { CanaryModel } from '../../simulation/life/models/canary-model.ts';
-import { byLevel, firstSeed } from '../../test/levels/level.ts';
+import { seeds } from '../../simulation/seeds.ts';
 
-const seeds = Array.from(
-  { length: byLevel({ quick: 1, gate: 6, search: 300 }) },
-  (_, at) => firstSeed + at,
-);
+const SEEDS = seeds({ quick: 1, gate: 6, search: 300 });
 
 test.each(['pull', 'pop'] as const)(
   'a group that uses %s loses nothing while canaries come and go, and its broker is killed',
   async (kind) => {
     const sum = { split: 0, handedBack: 0, restarted: 0, promoted: 0, repeats: 0 };
-    for (const seed of seeds) {
+    for (const seed of SEEDS) {
       const groups = [singleBroker('broker', ['flushDiskType=SYNC_FLUSH'])];
       const cluster = new SimulatedCluster({ groups, nameServers: 0 }, { seed });
       const { runtime, simulation } = cluster;

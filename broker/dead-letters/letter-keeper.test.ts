@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { decodeRecords, formatProperties, PROPERTY, parseProperties } from '../../protocol/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
+import { topicOf } from '../../simulation/life/group-client.ts';
 import {
   type BrokerWorld,
   pullHeader,
@@ -8,7 +9,6 @@ import {
   withBroker,
 } from '../../test/fakes/broker-world.ts';
 import { Group } from '../../test/fakes/group-world.ts';
-import { ordersHeader } from '../../test/fakes/pop-world.ts';
 import type { Broker } from '../mod.ts';
 
 type World = BrokerWorld & ReturnType<typeof toolsOf>;
@@ -202,7 +202,7 @@ test("the topic's own retention time stays exact, and its unhandled letters are 
     await giveUp(['a', 'b', 'c']);
     await resend('b');
     const attributes = '+retention.hours=1';
-    await ask('UPDATE_AND_CREATE_TOPIC', { ...ordersHeader(1), topic: DLQ, attributes });
+    await ask('UPDATE_AND_CREATE_TOPIC', topicOf(DLQ, attributes));
     await wait(3_700_000);
     expect([await texts(), waiting(), dropped()]).toEqual([[], {}, { g: 2 }]);
   }));
@@ -228,7 +228,7 @@ test('a new master has the letter once, and goes on keeping it', async () => {
     ].map((answer) => Number(answer?.fields['offset']));
     return { hasMoved: Number(first) > 0, count: Number(end) - Number(first) };
   };
-  await group.codeOf('UPDATE_AND_CREATE_TOPIC', { ...ordersHeader(1), topic: DLQ, order: 'false' });
+  await group.codeOf('UPDATE_AND_CREATE_TOPIC', topicOf(DLQ));
   await group.send(DLQ);
   await group.forget();
   expect(await lettersOf()).toEqual({ hasMoved: true, count: 1 });

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { decodeRecords, PROPERTY, parseProperties } from '../../protocol/mod.ts';
 import { STORE } from '../../simulation/clusters/servers.ts';
 import { LOG_FILE_BYTES } from '../../simulation/life/cluster.ts';
+import { pullOf } from '../../simulation/life/group-client.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { Group } from '../../test/fakes/group-world.ts';
 
@@ -16,10 +17,7 @@ const send = (group: Group, mark: number) =>
 async function read(group: Group, pulls = 20): Promise<string> {
   const found: string[] = [];
   for (let queueOffset = 0, pull = 0; pull < pulls; pull++) {
-    const queue = { consumerGroup: 'readers', topic: QUEUE, queueId: 0, queueOffset };
-    const rest = { maxMsgNums: 32, sysFlag: 4, commitOffset: 0, suspendTimeoutMillis: 0 };
-    const fields = { ...queue, ...rest, subscription: '*', subVersion: 0, expressionType: 'TAG' };
-    const answer = await group.answerOf('PULL_MESSAGE', fields);
+    const answer = await group.answerOf('PULL_MESSAGE', pullOf(QUEUE, queueOffset));
     for (const record of decodeRecords(answer?.body ?? Buffer.alloc(0))) {
       const properties = parseProperties(record.properties);
       found.push(`${properties.get(PROPERTY.INNER_MULTI_QUEUE_OFFSET)}:${properties.get('mark')}`);

@@ -5,6 +5,7 @@ import { brokerRequests, decodeRecords, responseCodes } from '../../protocol/mod
 import { RemotingClient } from '../../remoting/mod.ts';
 import { readBytes, replaceFile } from '../../runtime/mod.ts';
 import { LOG_FILE_BYTES } from '../../simulation/life/cluster.ts';
+import { topicOf } from '../../simulation/life/group-client.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { pullHeader, sendHeader } from '../../test/fakes/broker-world.ts';
 import { Group } from '../../test/fakes/group-world.ts';
@@ -17,17 +18,10 @@ const BILLING = { consumerGroup: 'billing', topic: 'orders', queueId: 0 };
 
 /** Changes each table, and returns the check that the changes are there. */
 async function makeChanges(group: Group): Promise<() => Promise<void>> {
-  const numbers = { readQueueNums: 3, writeQueueNums: 3, perm: 6, order: 'false' };
-  const quiet = {
-    topic: 'quiet',
-    defaultTopic: 'TBW102',
-    topicFilterType: 'SINGLE_TAG',
-    ...numbers,
-  };
   await group.send('orders');
   await group.codeOf('DELETE_TOPIC_IN_BROKER', { topic: 'orders' });
   for (let count = 0; count < 2; count++) await group.send('orders');
-  await group.codeOf('UPDATE_AND_CREATE_TOPIC', quiet);
+  await group.codeOf('UPDATE_AND_CREATE_TOPIC', topicOf('quiet', '', 3));
   await group.codeOf(
     'UPDATE_AND_CREATE_SUBSCRIPTIONGROUP',
     {},

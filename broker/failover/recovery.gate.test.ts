@@ -1,7 +1,8 @@
 /** A group with controllers after restores, lost disks and full disks, on simulated hosts. */
 import { expect, test } from 'vitest';
-import { PULL_FLAG, responseCodes } from '../../protocol/mod.ts';
+import { responseCodes } from '../../protocol/mod.ts';
 import { ASYNC, quorumOf } from '../../simulation/life/cluster.ts';
+import { pullOf } from '../../simulation/life/group-client.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { Group } from '../../test/fakes/group-world.ts';
 import { replace } from '../../test/planted-defects.ts';
@@ -147,10 +148,7 @@ test('a consumer is not sent back by a master that has not confirmed its log yet
   for (const { name } of replicas) group.simulation.network.partition(master.name, name);
   for (const host of group.brokers) group.start(host);
   await group.simulation.run(10_000, () => group.brokerOn(master)?.role.isMaster === true);
-  const place = { consumerGroup: 'readers', topic: 'orders', queueId: 0, queueOffset: 1 };
-  const filter = { sysFlag: PULL_FLAG.subscription, subscription: '*', subVersion: 0 };
-  const rest = { maxMsgNums: 1, commitOffset: 0, suspendTimeoutMillis: 0 };
-  const code = await group.codeOf('PULL_MESSAGE', { ...place, ...filter, ...rest });
+  const code = await group.codeOf('PULL_MESSAGE', pullOf('orders', 1));
   expect(group.brokerOn(master)?.store.topic('orders').queue(0).maxOffset).toBe(0);
   expect(code).toBe(responseCodes.PULL_NOT_FOUND);
 });

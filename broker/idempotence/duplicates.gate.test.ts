@@ -2,6 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { decodeRecords, encodeBatch, formatProperties } from '../../protocol/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
+import { topicOf } from '../../simulation/life/group-client.ts';
 import {
   type BrokerWorld,
   pullHeader,
@@ -14,16 +15,7 @@ const QUEUES = 2;
 const settings = [`idempotenceWindow=${WINDOW_MS}`];
 
 async function createTopic({ ask }: BrokerWorld, topic: string, attributes = ''): Promise<void> {
-  const { code, remark } = await ask('UPDATE_AND_CREATE_TOPIC', {
-    topic,
-    defaultTopic: 'TBW102',
-    readQueueNums: QUEUES,
-    writeQueueNums: QUEUES,
-    perm: 6,
-    topicFilterType: 'SINGLE_TAG',
-    order: false,
-    attributes,
-  });
+  const { code, remark } = await ask('UPDATE_AND_CREATE_TOPIC', topicOf(topic, attributes, QUEUES));
   expect([code, remark]).toEqual([0, undefined]);
 }
 

@@ -13,6 +13,7 @@ import { assert, readBytes, readText, replaceFile } from '../../runtime/mod.ts';
 import { SMALL_FILES } from '../../simulation/clusters/servers.ts';
 import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
 import { singleBroker } from '../../simulation/clusters/specs.ts';
+import { topicOf } from '../../simulation/life/group-client.ts';
 import { type Host } from '../../simulation/mod.ts';
 import { type Settings } from '../../test/cluster/spec.ts';
 import { looseRequestOf } from '../../test/fakes/broker-world.ts';
@@ -272,17 +273,11 @@ test('a master whose log takes no records refuses changes', async () => {
 
 test('an empty topic keeps its type of queues at a snapshot', async () => {
   const world = await pair();
-  const numbers = { readQueueNums: 1, writeQueueNums: 1, perm: 6, order: false };
-  const rest = {
-    defaultTopic: 'TBW102',
-    topicFilterType: 'SINGLE_TAG',
-    attributes: '+queue.type=BatchCQ',
-  };
-  await world.ask(world.master, 'UPDATE_AND_CREATE_TOPIC', {
-    topic: 'batches',
-    ...numbers,
-    ...rest,
-  });
+  await world.ask(
+    world.master,
+    'UPDATE_AND_CREATE_TOPIC',
+    topicOf('batches', '+queue.type=BatchCQ'),
+  );
   await world.shown('batches');
   world.master.kill();
   await world.startOn(world.master);

@@ -3,6 +3,7 @@ import { liteGroupInfo, liteTopicInfo, parentTopicInfo } from '../../protocol/bo
 import { type Command, clientRequests, PROPERTY, responseCodes } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { readBytes, sleep } from '../../runtime/mod.ts';
+import { topicOf } from '../../simulation/life/group-client.ts';
 import { LiteClient, type LiteMessage } from '../../simulation/mod.ts';
 import {
   BROKER_AT,
@@ -209,15 +210,7 @@ describe('the settings of the parent', () => {
       const pull = () => ask('PULL_MESSAGE', pullHeader({ topic: '%LMQ%$sessions$a' }));
       await send('a', '1');
       expect((await pull()).code).toBe(responseCodes.SUCCESS);
-      await ask('UPDATE_AND_CREATE_TOPIC', {
-        topic: 'sessions',
-        defaultTopic: 'TBW102',
-        readQueueNums: 1,
-        writeQueueNums: 1,
-        perm: 2,
-        topicFilterType: 'SINGLE_TAG',
-        order: false,
-      });
+      await ask('UPDATE_AND_CREATE_TOPIC', { ...topicOf('sessions'), perm: 2 });
       expect((await pull()).code).toBe(responseCodes.NO_PERMISSION);
     }));
 

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { sleep } from '../../runtime/mod.ts';
+import { topicOf } from '../../simulation/life/group-client.ts';
 import {
   type BrokerWorld,
   pullHeader,
@@ -85,16 +86,8 @@ test('topics with many queues reach their limit sooner', () =>
   withBroker(
     ['autoCreateTopicEnable=true'],
     async ({ ask }) => {
-      const create = async (topic: string, count = 1000) => {
-        const queues = { readQueueNums: count, writeQueueNums: count };
-        const rest = {
-          defaultTopic: 'TBW102',
-          perm: 6,
-          topicFilterType: 'SINGLE_TAG',
-          order: false,
-        };
-        return (await ask('UPDATE_AND_CREATE_TOPIC', { topic, ...queues, ...rest })).remark;
-      };
+      const create = async (topic: string, count = 1000) =>
+        (await ask('UPDATE_AND_CREATE_TOPIC', topicOf(topic, '', count))).remark;
       expect(await create('first')).toBeUndefined();
       const sent = await ask('SEND_MESSAGE', sendHeader({ topic: 'new' }), Buffer.from('x'));
       expect(sent.remark).toContain('this broker has memory for 1800');

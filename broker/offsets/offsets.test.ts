@@ -8,6 +8,7 @@ import {
   subscriptionGroupConfig,
 } from '../../protocol/bodies/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
+import { topicOf } from '../../simulation/life/group-client.ts';
 import {
   type BrokerWorld,
   pullHeader,
@@ -217,14 +218,7 @@ test('queues that may not be read are not shown for a group and cannot be reset'
   await withBroker([], async (world) => {
     const { ask } = world;
     await createGroup(world);
-    const topic = { topic: 'orders', defaultTopic: 'TBW102', perm: 6, order: false };
-    const queues = (readQueueNums: number) =>
-      ask('UPDATE_AND_CREATE_TOPIC', {
-        ...topic,
-        topicFilterType: 'SINGLE_TAG',
-        readQueueNums,
-        writeQueueNums: readQueueNums,
-      });
+    const queues = (count: number) => ask('UPDATE_AND_CREATE_TOPIC', topicOf('orders', '', count));
     await queues(4);
     await queues(2);
     const { body: stats } = await ask('GET_CONSUME_STATS', { ...queue, topic: 'orders' });

@@ -8,10 +8,11 @@ import { codeOf, pull as pullAt } from '../../simulation/clusters/proxied-cluste
 import { Prng } from '../../simulation/core/prng.ts';
 import { type Fields, pullOf, requestOf } from '../../simulation/life/group-client.ts';
 import { MESSAGE_MODELS, RunningConsumer } from '../../simulation/life/running-consumer.ts';
+import { seeds } from '../../simulation/seeds.ts';
 import { type Site } from '../../test/cluster/spec.ts';
 import type { SitePair } from '../../test/fakes/site-pair.ts';
 import { startSites } from '../../test/fakes/site-pair.ts';
-import { byLevel, firstSeed } from '../../test/levels/level.ts';
+import { firstSeed } from '../../test/levels/level.ts';
 
 const HOUR_MS = 3_600_000;
 const LIGHT = ['enableLmq=true', 'enableMultiDispatch=true'];
@@ -129,15 +130,12 @@ async function playDisaster(sites: Sites, prng: Prng, consumers: readonly Runnin
   return kept;
 }
 
-const seeds = Array.from(
-  { length: byLevel({ quick: 1, gate: 5, search: 100 }) },
-  (_, index) => firstSeed + index,
-);
+const SEEDS = seeds({ quick: 1, gate: 5, search: 100 });
 
 /** In this run, a consumer is moved back before its first heartbeat, and later restarts. */
 const UNIDENTIFIED = 249_277_015;
 
-test.each([...seeds, UNIDENTIFIED])(
+test.each([...SEEDS, UNIDENTIFIED])(
   'no consumer skips a message, and repeats end (seed %i)',
   async (seed) => {
     const [sites, prng] = [await Sites.start(), new Prng(seed)];

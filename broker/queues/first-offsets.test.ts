@@ -8,9 +8,9 @@ import { RemotingClient } from '../../remoting/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
 import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
 import { BROKER_A, BROKER_B, singleBrokers } from '../../simulation/clusters/specs.ts';
+import { topicOf } from '../../simulation/life/group-client.ts';
 import { PopClient } from '../../simulation/mod.ts';
 import { requestOf, sendHeader } from '../../test/fakes/broker-world.ts';
-import { ordersHeader } from '../../test/fakes/pop-world.ts';
 
 type Requests = typeof brokerRequests;
 type World = ReturnType<typeof toolsOf>;
@@ -58,7 +58,7 @@ function withOldQueues(body: (world: World) => Promise<void>): Promise<void> {
     };
     for (const at of [A, B]) {
       const attributes = '+retention.hours=1';
-      await world.ask(at, 'UPDATE_AND_CREATE_TOPIC', { ...ordersHeader(2), attributes });
+      await world.ask(at, 'UPDATE_AND_CREATE_TOPIC', topicOf('orders', attributes, 2));
       await world.ask(
         at,
         'UPDATE_AND_CREATE_SUBSCRIPTIONGROUP',
@@ -117,7 +117,7 @@ test('a queue is not removed while a group of another broker has not read it', (
     await ask(B, 'UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', {}, Buffer.from('{"groupName":"local"}'));
     const done = { ...PLACE, consumerGroup: 'local', queueId: 1, commitOffset: 4 };
     await ask(B, 'UPDATE_CONSUMER_OFFSET', done);
-    await ask(B, 'UPDATE_AND_CREATE_TOPIC', ordersHeader(1));
+    await ask(B, 'UPDATE_AND_CREATE_TOPIC', topicOf('orders'));
     expect(await readQueues()).toBe(2);
     await commit(B, 1, 4);
     expect(await readQueues()).toBe(1);

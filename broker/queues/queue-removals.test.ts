@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { topicConfigAndQueueMapping, topicConfigList } from '../../protocol/bodies/mod.ts';
+import { topicOf } from '../../simulation/life/group-client.ts';
 import { Group } from '../../test/fakes/group-world.ts';
-import { ordersHeader, type PopWorld, withPop } from '../../test/fakes/pop-world.ts';
+import { type PopWorld, withPop } from '../../test/fakes/pop-world.ts';
 import { COMMIT, end, sendHalf, textsIn } from '../../test/fakes/transaction-requests.ts';
 import { newTopic } from '../topics/topic-config.ts';
 
@@ -60,7 +61,7 @@ test('a list of topics cannot hide messages either, and a later request replaces
     const list = topicConfigList.encode({ topicConfigList: [newTopic('orders', 1)] });
     await world.ask('UPDATE_AND_CREATE_TOPIC_LIST', {}, list);
     expect(await queuesOf(world)).toEqual(KEPT);
-    await world.ask('UPDATE_AND_CREATE_TOPIC', { ...ordersHeader(2), writeQueueNums: 1 });
+    await world.ask('UPDATE_AND_CREATE_TOPIC', { ...topicOf('orders', '', 2), writeQueueNums: 1 });
     await commit(world, 'g', 1, 1);
     expect(await settledQueuesOf(world)).toEqual({ ...KEPT, wantedReadQueueNums: undefined });
   }));
@@ -87,7 +88,7 @@ test('a queue stays until its popped messages are acknowledged', () =>
 
 test('queues that are written are read', () =>
   withPop([], async (world) => {
-    await world.ask('UPDATE_AND_CREATE_TOPIC', { ...ordersHeader(2), readQueueNums: 1 });
+    await world.ask('UPDATE_AND_CREATE_TOPIC', { ...topicOf('orders', '', 2), readQueueNums: 1 });
     await world.send('a', { queueId: 1 });
     await commit(world, 'g', 1, 1);
     expect(await settledQueuesOf(world)).toEqual({ ...KEPT, writeQueueNums: 2 });
@@ -142,7 +143,7 @@ test('a topic that a send creates keeps such a queue too', () =>
 test('a new topic keeps no queue for messages that were deleted', async () => {
   const group = await Group.ofThree();
   const setQueues = (count: number) =>
-    group.codeOf('UPDATE_AND_CREATE_TOPIC', { ...ordersHeader(count), order: 'false' });
+    group.codeOf('UPDATE_AND_CREATE_TOPIC', topicOf('orders', '', count));
   await setQueues(1);
   await group.send('orders');
   await group.codeOf('DELETE_TOPIC_IN_BROKER', { topic: 'orders' });
@@ -154,7 +155,7 @@ test('a new topic keeps no queue for messages that were deleted', async () => {
 test('a new master goes on with the removal', async () => {
   const group = await Group.ofThree();
   const setQueues = (count: number) => {
-    const header = { ...ordersHeader(count), order: 'false' };
+    const header = topicOf('orders', '', count);
     return group.codeOf('UPDATE_AND_CREATE_TOPIC', header);
   };
   const settled = async () => {

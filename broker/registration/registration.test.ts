@@ -7,6 +7,7 @@ import {
 import { brokerRequests, crc32, Failure, nameServerRequests } from '../../protocol/mod.ts';
 import { dispatcher, RemotingClient, RemotingServer } from '../../remoting/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
+import { topicOf } from '../../simulation/life/group-client.ts';
 import { type Host, Simulation } from '../../simulation/mod.ts';
 import { brokerConfig, sendHeader } from '../../test/fakes/broker-world.ts';
 import { type Broker, startBroker } from '../mod.ts';
@@ -322,15 +323,7 @@ test('when a broker that started read-only allows writes, all its topics are reg
       await pass(200);
       const client = new RemotingClient(runtime);
       const { code, request } = brokerRequests.UPDATE_AND_CREATE_TOPIC;
-      const fields = request.encode({
-        topic: 'copied',
-        defaultTopic: 'TBW102',
-        readQueueNums: 2,
-        writeQueueNums: 2,
-        perm: 6,
-        topicFilterType: 'SINGLE_TAG',
-        order: false,
-      });
+      const fields = request.encode(topicOf('copied', '', 2));
       await client.call('127.0.0.1:10911', { code, fields });
       await pass(200);
       expect(one.registered.at(-1)).toMatchObject({ topics: ['copied'], perms: [4] });

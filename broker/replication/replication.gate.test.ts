@@ -6,6 +6,7 @@ import { sleep } from '../../runtime/mod.ts';
 import { STORE } from '../../simulation/clusters/servers.ts';
 import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
 import { NAME_SERVER, singleBroker } from '../../simulation/clusters/specs.ts';
+import { topicOf } from '../../simulation/life/group-client.ts';
 import { type Host } from '../../simulation/mod.ts';
 import {
   type BrokerWorld,
@@ -29,16 +30,7 @@ const slaveSettings = [
 /** Without a name server the slave does not find its master's topics: it is told this one. */
 async function slaveBodies({ client }: BrokerWorld): Promise<string[]> {
   const { PULL_MESSAGE, UPDATE_AND_CREATE_TOPIC } = brokerRequests;
-  const topic = {
-    topic: 'orders',
-    defaultTopic: 'TBW102',
-    readQueueNums: 4,
-    writeQueueNums: 4,
-    perm: 6,
-    topicFilterType: 'SINGLE_TAG',
-    order: false,
-  } as const;
-  const fields = UPDATE_AND_CREATE_TOPIC.request.encode(topic);
+  const fields = UPDATE_AND_CREATE_TOPIC.request.encode(topicOf('orders', '', 4));
   await client.call(SLAVE, { code: UPDATE_AND_CREATE_TOPIC.code, fields });
   const pull = { code: PULL_MESSAGE.code, fields: PULL_MESSAGE.request.encode(pullHeader()) };
   const { body } = await client.call(SLAVE, pull);

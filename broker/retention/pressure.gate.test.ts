@@ -4,8 +4,9 @@
  */
 import { expect, test } from 'vitest';
 import { decodeRecords, retryTopic } from '../../protocol/mod.ts';
+import { topicOf } from '../../simulation/life/group-client.ts';
 import { pullHeader, sendHeader } from '../../test/fakes/broker-world.ts';
-import { ordersHeader, popClientOf } from '../../test/fakes/pop-world.ts';
+import { popClientOf } from '../../test/fakes/pop-world.ts';
 import { FILE_BYTES, SmallDisk } from '../../test/fakes/small-disk.ts';
 import { CheckedProducer, COMMIT, PREPARED } from '../../test/fakes/transaction-requests.ts';
 import { firstSeed, runsOf } from '../../test/levels/level.ts';
@@ -93,7 +94,7 @@ async function fillAndFree(disk: SmallDisk, mix: Mix) {
   // A broker learns at its start how often a disk of this size must be checked.
   const { store } = await disk.world.restart();
   await disk.wait(10);
-  await ask('UPDATE_AND_CREATE_TOPIC', ordersHeader(1));
+  await ask('UPDATE_AND_CREATE_TOPIC', topicOf('orders'));
   await disk.commit('pulling', 0);
   const groups = [
     pullingGroup(disk, mix.pulling),

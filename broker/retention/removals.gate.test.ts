@@ -5,11 +5,11 @@ import { MASTER, SLAVE } from '../../simulation/clusters/acting-pair.ts';
 import { STORE } from '../../simulation/clusters/servers.ts';
 import { Cluster, ONE_CONTROLLER } from '../../simulation/life/cluster.ts';
 import { DledgerCluster } from '../../simulation/life/dledger-cluster.ts';
-import { GroupClient } from '../../simulation/life/group-client.ts';
+import { GroupClient, topicOf } from '../../simulation/life/group-client.ts';
 import type { Host } from '../../simulation/mod.ts';
+import { seeds } from '../../simulation/seeds.ts';
 import { QUEUE, withActingPair } from '../../test/fakes/acting-world.ts';
 import { Group } from '../../test/fakes/group-world.ts';
-import { byLevel, firstSeed } from '../../test/levels/level.ts';
 
 const DAY_MS = 86_400_000;
 /** Files can go only after a checkpoint. */
@@ -58,12 +58,9 @@ const mishaps: readonly ((group: Cluster, replica: Host) => unknown)[] = [
   },
 ];
 
-const seeds = Array.from(
-  { length: byLevel({ quick: 1, gate: 4, search: 60 }) },
-  (_, at) => firstSeed + at,
-);
+const SEEDS = seeds({ quick: 1, gate: 4, search: 60 });
 
-test.each(seeds)(
+test.each(SEEDS)(
   'no clock, setting of a replica or request costs a message (seed %i)',
   async (seed) => {
     const group = seed % 2 === 0 ? new Cluster(seed) : new DledgerCluster(seed, 3);
@@ -72,10 +69,8 @@ test.each(seeds)(
       `${group.master.name}:10911`,
     ]);
     await group.begin();
-    const queues = { readQueueNums: 1, writeQueueNums: 1, perm: 6, defaultTopic: 'TBW102' };
-    const rest = { topicFilterType: 'SINGLE_TAG', order: false, attributes: '+retention.hours=1' };
     await simulation.settle(
-      client.ask('UPDATE_AND_CREATE_TOPIC', { topic: 'short', ...queues, ...rest }),
+      client.ask('UPDATE_AND_CREATE_TOPIC', topicOf('short', '+retention.hours=1')),
     );
     for (let count = 0; count < 8; count++) {
       await simulation.settle(client.send('orders', 'x'.repeat(30_000)));

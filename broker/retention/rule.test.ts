@@ -1,6 +1,7 @@
 /** A message that somebody waits for is not removed, unless a person chose that. */
 import { expect, test } from 'vitest';
 import { REMOVED_UNREAD_KEY, removedUnreadTable } from '../../protocol/bodies/mod.ts';
+import { topicOf } from '../../simulation/life/group-client.ts';
 import { sendHeader } from '../../test/fakes/broker-world.ts';
 import { popClientOf } from '../../test/fakes/pop-world.ts';
 import { SmallDisk } from '../../test/fakes/small-disk.ts';
@@ -17,16 +18,7 @@ async function lossesOf(it: SmallDisk) {
 }
 
 function keepOrdersFor({ world }: SmallDisk, hours: number) {
-  return world.ask('UPDATE_AND_CREATE_TOPIC', {
-    topic: 'orders',
-    defaultTopic: 'TBW102',
-    readQueueNums: 1,
-    writeQueueNums: 1,
-    perm: 6,
-    topicFilterType: 'SINGLE_TAG',
-    order: false,
-    attributes: `+retention.hours=${hours}`,
-  });
+  return world.ask('UPDATE_AND_CREATE_TOPIC', topicOf('orders', `+retention.hours=${hours}`));
 }
 
 test('a disk that is too small for the retention keeps running while its groups read', () =>

@@ -5,6 +5,7 @@ import { expect, test } from 'vitest';
 import { brokerStats } from '../../protocol/bodies/mod.ts';
 import { decodeRecords, parseProperties } from '../../protocol/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
+import { topicOf } from '../../simulation/life/group-client.ts';
 import {
   BROKER_AT,
   type BrokerWorld,
@@ -189,14 +190,7 @@ test('an invalid request is refused by the first check that fails', async () => 
     expect(await answers(world, {})).toEqual([0, '']);
     await group({ retryQueueNums: 1 });
     expect(await answers(world, {})).toEqual([1, 'look message by offset failed, 0']);
-    const topic = {
-      topic: '%RETRY%g',
-      readQueueNums: 1,
-      writeQueueNums: 1,
-      defaultTopic: 'TBW102',
-    };
-    const rest = { perm: 4, topicFilterType: 'SINGLE_TAG', order: false };
-    await ask('UPDATE_AND_CREATE_TOPIC', { ...topic, ...rest });
+    await ask('UPDATE_AND_CREATE_TOPIC', { ...topicOf('%RETRY%g'), perm: 4 });
     expect(await answers(world, {})).toEqual([16, expect.stringContaining('%RETRY%g')]);
     await ask('UPDATE_BROKER_CONFIG', {}, Buffer.from('brokerPermission=4'));
     expect(await answers(world, {})).toEqual([16, expect.stringContaining('the broker[')]);

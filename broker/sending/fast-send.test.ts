@@ -15,6 +15,7 @@ import {
 } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
+import { pullOf, topicOf } from '../../simulation/life/group-client.ts';
 import {
   BROKER_AT,
   type BrokerWorld,
@@ -162,17 +163,7 @@ function withoutOurKeys(text: string | undefined): string | undefined {
 async function stored({ client }: BrokerWorld) {
   const all = [];
   for (const [topic, queueId] of QUEUES) {
-    const header = {
-      consumerGroup: 'readers',
-      topic,
-      queueId,
-      queueOffset: 0,
-      maxMsgNums: 32,
-      sysFlag: 4,
-      commitOffset: 0,
-      suspendTimeoutMillis: 0,
-      subVersion: 0,
-    };
+    const header = { ...pullOf(topic, 0), queueId };
     const { body } = await client.request(BROKER_AT, PULL_MESSAGE, {
       header,
       outcomes: [19, 20, 21],
@@ -192,15 +183,7 @@ async function stored({ client }: BrokerWorld) {
 
 async function outcome(sends: readonly Frame[], isSlow: boolean) {
   return withBroker(['timerMaxDelaySec=2000000000'], async (world) => {
-    await world.ask('UPDATE_AND_CREATE_TOPIC', {
-      topic: 'orders',
-      defaultTopic: 'TBW102',
-      readQueueNums: 4,
-      writeQueueNums: 4,
-      perm: 6,
-      topicFilterType: 'SINGLE_TAG',
-      order: false,
-    });
+    await world.ask('UPDATE_AND_CREATE_TOPIC', topicOf('orders', '', 4));
     await using client = new RemotingClient(world.runtime);
     const answers = [];
     for (const frame of sends) answers.push(await send(client, frame, isSlow));

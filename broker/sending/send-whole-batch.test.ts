@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { decodeRecords, encodeBatch, messagesIn, WHOLE_BATCH } from '../../protocol/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
+import { topicOf } from '../../simulation/life/group-client.ts';
 import {
   type BrokerWorld,
   pullHeader,
@@ -16,17 +17,8 @@ async function createTopic(
   type: string,
   more = '',
 ): Promise<void> {
-  const { code, remark } = await ask('UPDATE_AND_CREATE_TOPIC', {
-    topic: name,
-    defaultTopic: 'TBW102',
-    readQueueNums: 1,
-    writeQueueNums: 1,
-    perm: 6,
-    topicFilterType: 'SINGLE_TAG',
-    topicSysFlag: 0,
-    order: false,
-    attributes: `+queue.type=${type}${more}`,
-  });
+  const header = topicOf(name, `+queue.type=${type}${more}`);
+  const { code, remark } = await ask('UPDATE_AND_CREATE_TOPIC', header);
   expect([code, remark ?? '']).toEqual([0, '']);
 }
 

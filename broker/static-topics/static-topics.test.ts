@@ -12,6 +12,7 @@ import { decodeRecords, nameServerRequests, PULL_FLAG, responseCodes } from '../
 import { RemotingClient } from '../../remoting/mod.ts';
 import { readText } from '../../runtime/mod.ts';
 import { SMALL_FILES } from '../../simulation/clusters/servers.ts';
+import { topicOf } from '../../simulation/life/group-client.ts';
 import { pullHeader, STORE, sendHeader, withBroker } from '../../test/fakes/broker-world.ts';
 import { StaticTopic, TOPIC } from '../../test/fakes/static-topic.ts';
 
@@ -117,15 +118,7 @@ test('a mapping is stored as the Java broker stores it', async () => {
   const java = readFileSync(path);
   const [mapping] = topicQueueMappingTable.decode(java).topicQueueMappingInfoMap.values();
   await withBroker([], async ({ ask, runtime }) => {
-    const header = {
-      topic: 'Moving',
-      defaultTopic: 'TBW102',
-      readQueueNums: 2,
-      writeQueueNums: 2,
-      perm: 6,
-      topicFilterType: 'SINGLE_TAG',
-      order: false,
-    } as const;
+    const header = topicOf('Moving', '', 2);
     const body = topicQueueMappingDetail.encode(mapping as TopicQueueMappingDetail);
     const { code } = await ask('UPDATE_AND_CREATE_STATIC_TOPIC', header, body);
     expect(code).toBe(SUCCESS);

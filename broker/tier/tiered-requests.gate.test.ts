@@ -7,6 +7,7 @@ import {
   topicStatsTable,
 } from '../../protocol/bodies/mod.ts';
 import { formatPopHandle, responseCodes, TIMER_TOPIC } from '../../protocol/mod.ts';
+import { topicOf } from '../../simulation/life/group-client.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { bodiesIn, PLACE, TIERED, TierWorld } from '../../test/s3/tier-world.ts';
 
@@ -81,13 +82,7 @@ test('a waiting pop, a notification and a peek are answered when the load ends',
 
 test('a pop waits for the tiered messages of a higher priority, but not for a bucket that hangs', async () => {
   const { host, world } = await TierWorld.alone();
-  const queues = { readQueueNums: 2, writeQueueNums: 2, perm: 6, defaultTopic: 'TBW102' };
-  const kind = {
-    topicFilterType: 'SINGLE_TAG',
-    order: false,
-    attributes: '+message.type=PRIORITY',
-  };
-  await world.call(host, 'UPDATE_AND_CREATE_TOPIC', { topic: 'orders', ...queues, ...kind });
+  await world.call(host, 'UPDATE_AND_CREATE_TOPIC', topicOf('orders', '+message.type=PRIORITY', 2));
   const send = (body: string, priority: number) =>
     world.send(host, body, { properties: `_SYS_MSG_PRIORITY_\u0001${priority}\u0002` });
   await send('high', 1);

@@ -6,6 +6,7 @@ import {
   topicList,
   topicStatsTable,
 } from '../../protocol/bodies/mod.ts';
+import { topicOf } from '../../simulation/life/group-client.ts';
 import type { StoredTopic } from '../../store/mod.ts';
 import {
   type BrokerWorld,
@@ -116,16 +117,7 @@ test('attributes are changed as requested, or the reason is returned', () => {
   }
 });
 
-const request = (topic: string, fields: object = {}) => ({
-  topic,
-  defaultTopic: 'TBW102',
-  readQueueNums: 4,
-  writeQueueNums: 4,
-  perm: 6,
-  topicFilterType: 'SINGLE_TAG',
-  order: false,
-  ...fields,
-});
+const request = (topic: string, fields: object = {}) => ({ ...topicOf(topic, '', 4), ...fields });
 
 async function names({ ask }: BrokerWorld): Promise<string[]> {
   const { body } = await ask('GET_ALL_TOPIC_CONFIG', {});

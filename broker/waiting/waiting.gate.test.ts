@@ -10,8 +10,8 @@ import {
 import { brokerRequests, CLIENT_ID, type RequestHeader } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { nameServerProgram } from '../../simulation/clusters/servers.ts';
+import { topicOf } from '../../simulation/life/group-client.ts';
 import { BROKER_AT, brokerConfig, pullHeader } from '../../test/fakes/broker-world.ts';
-import { ordersHeader } from '../../test/fakes/pop-world.ts';
 import { SmallDisk } from '../../test/fakes/small-disk.ts';
 import { type Broker, startBroker } from '../mod.ts';
 
@@ -109,7 +109,7 @@ class Scene {
     return SmallDisk.run([`namesrvAddr=${NAME_SERVER}`, ...settings], async (it) => {
       const scene = new Scene(it);
       await scene.startNameServer();
-      await it.world.ask('UPDATE_AND_CREATE_TOPIC', ordersHeader(1));
+      await it.world.ask('UPDATE_AND_CREATE_TOPIC', topicOf('orders'));
       await it.wait(MINUTE_MS);
       await it.join('billing');
       await body(scene);
@@ -159,7 +159,7 @@ class Scene {
   async startOther(advertised = '127.0.0.1'): Promise<Broker> {
     const broker = await this.startBrokerB([`brokerIP1=${advertised}`]);
     const admin = await this.connect({ at: OTHER_AT });
-    await admin.ask('UPDATE_AND_CREATE_TOPIC', ordersHeader(1));
+    await admin.ask('UPDATE_AND_CREATE_TOPIC', topicOf('orders'));
     await admin.close();
     await this.it.wait(MINUTE_MS);
     return broker;
@@ -274,7 +274,7 @@ describe.each(Object.entries(KINDS))('%s', (_kind, begin) => {
     Scene.run([], async (scene) => {
       const reader = await begin(scene);
       await scene.it.send(3, scene.keepUp);
-      await scene.it.world.ask('UPDATE_AND_CREATE_TOPIC', ordersHeader(0));
+      await scene.it.world.ask('UPDATE_AND_CREATE_TOPIC', topicOf('orders', '', 0));
       expect(await scene.readQueues()).toBe(1);
       await reader.readAll();
       expect(await scene.readQueues()).toBe(0);

@@ -190,14 +190,28 @@ export function requestOf(name: Name, given: Fields, body: string | Buffer = '')
   return { code: brokerRequests[name].code, fields, body: Buffer.from(body) };
 }
 
-export function topicOf(topic: string, attributes = '', queues = 1): Fields {
+/** The header of a request that creates or changes a topic. */
+export function topicOf(topic: string, attributes = '', queues = 1) {
   const numbers = { readQueueNums: queues, writeQueueNums: queues, perm: 6 };
   const rest = { defaultTopic: 'TBW102', topicFilterType: 'SINGLE_TAG', order: false };
   return { topic, attributes, ...numbers, ...rest };
 }
 
-export function pullOf(topic: string, queueOffset: number, consumerGroup = READERS): Fields {
+/** The header of a pull from the first queue that has its subscription, and does not wait. */
+export function pullOf(topic: string, queueOffset: number, consumerGroup = READERS) {
   const place = { consumerGroup, topic, queueId: 0, queueOffset };
   const filter = { sysFlag: PULL_FLAG.subscription, subscription: '*', subVersion: 0 };
   return { ...place, ...filter, maxMsgNums: 32, commitOffset: 0, suspendTimeoutMillis: 0 };
+}
+
+/** The body of a push consumer's heartbeat. It wants all messages of its topics. */
+export function pushHeartbeatOf(
+  clientID: string,
+  groupName: string,
+  topics: readonly string[] = [],
+  messageModel = 'CLUSTERING',
+): string {
+  const subscriptionDataSet = topics.map((topic) => ({ topic, subString: '*' }));
+  const member = { groupName, subscriptionDataSet, consumeType: 'CONSUME_PASSIVELY', messageModel };
+  return JSON.stringify({ clientID, consumerDataSet: [member] });
 }

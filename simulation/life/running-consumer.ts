@@ -1,6 +1,6 @@
 /** A consumer of one queue that keeps its offset wherever it connects, as RocketMQ's push consumer does. */
 import { decodeRecords, PULL_FLAG, responseCodes } from '../../protocol/mod.ts';
-import { type GroupClient, pullOf } from './group-client.ts';
+import { type GroupClient, pullOf, pushHeartbeatOf } from './group-client.ts';
 
 export const MESSAGE_MODELS = ['CLUSTERING', 'BROADCASTING'] as const;
 
@@ -27,11 +27,9 @@ export class RunningConsumer {
   }
 
   async beat(): Promise<void> {
-    const { clientId: clientID, group: groupName, messageModel, topic } = this.membership;
-    const subscriptionDataSet = [{ topic, subString: '*' }];
-    const kind = { consumeType: 'CONSUME_PASSIVELY', messageModel };
-    const consumerDataSet = [{ groupName, subscriptionDataSet, ...kind }];
-    await this.client.ask('HEART_BEAT', {}, JSON.stringify({ clientID, consumerDataSet }));
+    const { clientId, group, messageModel, topic } = this.membership;
+    const heartbeat = pushHeartbeatOf(clientId, group, [topic], messageModel);
+    await this.client.ask('HEART_BEAT', {}, heartbeat);
   }
 
   /** Resolves with whether it is at the end; undefined if the broker refuses. */

@@ -3,6 +3,7 @@ import { startBroker } from '../../broker/mod.ts';
 import { brokerRequests, type RequestHeader } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { type Disk, makeDurableFolder, replaceFile } from '../../runtime/mod.ts';
+import { topicOf } from '../../simulation/life/group-client.ts';
 import { Simulation } from '../../simulation/mod.ts';
 import { BROKER_AT, brokerConfig, STORE } from '../fakes/broker-world.ts';
 
@@ -41,7 +42,7 @@ export const changes = {
     read: (ask) => ask('GET_ALL_SUBSCRIPTIONGROUP_CONFIG', {}),
   },
   topic: {
-    change: (ask, topic) => ask('UPDATE_AND_CREATE_TOPIC', topicHeader(topic)),
+    change: (ask, topic) => ask('UPDATE_AND_CREATE_TOPIC', topicOf(topic)),
     read: (ask) => ask('GET_ALL_TOPIC_CONFIG', {}),
   },
   'request mode': {
@@ -95,14 +96,14 @@ function writeTables(disk: Disk, count: number): void {
   const tableOf = (valueOf: (name: string) => unknown) =>
     Object.fromEntries(names.map((name) => [name, valueOf(name)]));
   const dataVersion = { counter: 1, stateVersion: 0, timestamp: 1 };
-  const topicOf = (topicName: string) => ({ topicName, readQueueNums: 1, writeQueueNums: 1 });
+  const settingsOf = (topicName: string) => ({ topicName, readQueueNums: 1, writeQueueNums: 1 });
   const files = {
     'gantry-users': { users: tableOf(userOf) },
     subscriptionGroup: {
       dataVersion,
       subscriptionGroupTable: tableOf((groupName) => ({ groupName })),
     },
-    topics: { dataVersion, topicConfigTable: tableOf(topicOf) },
+    topics: { dataVersion, topicConfigTable: tableOf(settingsOf) },
     messageRequestMode: { messageRequestModeMap: { n0: tableOf(modeOf) } },
   };
   makeDurableFolder(disk, `${STORE}/config`);
@@ -128,16 +129,4 @@ function userOf(name: string) {
 
 function modeOf(consumerGroup: string) {
   return { topic: 'n0', consumerGroup, mode: 'POP', popShareQueueNum: 0 };
-}
-
-function topicHeader(topic: string) {
-  const queues = { readQueueNums: 1, writeQueueNums: 1 };
-  return {
-    topic,
-    ...queues,
-    defaultTopic: '',
-    perm: 6,
-    topicFilterType: 'SINGLE_TAG',
-    order: false,
-  };
 }

@@ -15,6 +15,7 @@ import {
   type PairSettings,
 } from '../../simulation/clusters/acting-pair.ts';
 import type { Fields } from '../../simulation/life/group-client.ts';
+import { pullOf, topicOf } from '../../simulation/life/group-client.ts';
 import { ADMIN } from '../cluster/spec.ts';
 import { looseRequestOf } from './broker-world.ts';
 
@@ -60,9 +61,7 @@ export class ActingWorld extends ActingPair {
   }
 
   async putTopic(broker: string, topic: string): Promise<void> {
-    const queues = { readQueueNums: 1, writeQueueNums: 1, perm: 6, order: false };
-    const rest = { defaultTopic: 'TBW102', topicFilterType: 'SINGLE_TAG' };
-    await this.ask(broker, 'UPDATE_AND_CREATE_TOPIC', { topic, ...queues, ...rest });
+    await this.ask(broker, 'UPDATE_AND_CREATE_TOPIC', topicOf(topic));
   }
 
   /** To the master of `QUEUE`, unless `more` says otherwise. */
@@ -85,14 +84,9 @@ export class ActingWorld extends ActingPair {
 
   /** All messages of a topic at a broker. */
   async read(broker: string, topic = QUEUE.topic) {
-    const terms = { maxMsgNums: 32, sysFlag: 4, subscription: '*', subVersion: 0 };
-    const fields = { ...QUEUE, ...terms, topic, commitOffset: 0, suspendTimeoutMillis: 0 };
     const found = [];
     for (;;) {
-      const { body } = await this.ask(broker, 'PULL_MESSAGE', {
-        ...fields,
-        queueOffset: found.length,
-      });
+      const { body } = await this.ask(broker, 'PULL_MESSAGE', pullOf(topic, found.length));
       if (body.length === 0) return found;
       for (const record of decodeRecords(body)) {
         found.push({

@@ -1,6 +1,7 @@
 /** A simulated broker with the topic `orders` of two queues, and a POP consumer of the group `g`. */
 import { consumeStats } from '../../protocol/bodies/mod.ts';
 import { assert, sleep } from '../../runtime/mod.ts';
+import { topicOf } from '../../simulation/life/group-client.ts';
 import { PopClient, type PopFields, type PoppedMessage } from '../../simulation/mod.ts';
 import { BROKER_AT, type BrokerWorld, sendHeader, withBroker } from './broker-world.ts';
 
@@ -22,18 +23,6 @@ export function popClientOf({ client }: Pick<BrokerWorld, 'client'>, usual?: Pop
   return new PopClient((request) => client.call(BROKER_AT, request), usual);
 }
 
-export function ordersHeader(queues: number) {
-  return {
-    topic: 'orders',
-    defaultTopic: 'TBW102',
-    readQueueNums: queues,
-    writeQueueNums: queues,
-    perm: 6,
-    topicFilterType: 'SINGLE_TAG',
-    order: false,
-  } as const;
-}
-
 function toolsOf(world: BrokerWorld) {
   const { ask, runtime } = world;
   return {
@@ -46,7 +35,7 @@ function toolsOf(world: BrokerWorld) {
       return broker;
     },
     setQueues: (count: number, attributes = '') =>
-      ask('UPDATE_AND_CREATE_TOPIC', { ...ordersHeader(count), attributes }),
+      ask('UPDATE_AND_CREATE_TOPIC', topicOf('orders', attributes, count)),
     /** Sends each text; a string stands for its letters. */
     send: async (texts: Iterable<string>, fields: Parameters<typeof sendHeader>[0] = {}) => {
       for (const text of texts) {

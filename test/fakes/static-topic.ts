@@ -12,6 +12,7 @@ import { type Command, type RequestHeader } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
 import { singleBroker } from '../../simulation/clusters/specs.ts';
+import { topicOf } from '../../simulation/life/group-client.ts';
 import type { Simulation } from '../../simulation/mod.ts';
 import { type ClusterSpec } from '../cluster/spec.ts';
 import { requestOf } from './broker-world.ts';
@@ -91,16 +92,7 @@ export class StaticTopic {
   /** Sends the mapping of this broker as it is now. */
   map(broker: string, epoch: number, force = false): Promise<Command> {
     const count = this.#counts.get(broker) ?? 0;
-    const header = {
-      topic: TOPIC,
-      defaultTopic: 'TBW102',
-      readQueueNums: count,
-      writeQueueNums: count,
-      perm: 6,
-      topicFilterType: 'SINGLE_TAG',
-      order: false,
-      force,
-    } as const;
+    const header = { ...topicOf(TOPIC, '', count), force };
     const own = [...this.#queues].filter(([, parts]) =>
       parts.some(({ bname }) => bname === broker),
     );

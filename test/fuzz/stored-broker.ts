@@ -10,10 +10,10 @@ import {
 } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { type Disk, type Runtime, sleep } from '../../runtime/mod.ts';
+import { topicOf } from '../../simulation/life/group-client.ts';
 import { PopClient, Simulation } from '../../simulation/mod.ts';
 import { MessageStore, QueueQuery, QueueRead } from '../../store/mod.ts';
 import { BROKER_AT, brokerConfig, pullHeader, sendHeader } from '../fakes/broker-world.ts';
-import { ordersHeader } from '../fakes/pop-world.ts';
 
 export const LOG_FILE_BYTES = 131_072;
 const config = brokerConfig([
@@ -82,7 +82,7 @@ async function fill(runtime: Runtime): Promise<void> {
   // Turns the metadata journal on.
   await ask('PREPARE_REPLICA', { needsSnapshot: true });
   for (const [topic, attributes] of Object.entries(ATTRIBUTES)) {
-    await ask('UPDATE_AND_CREATE_TOPIC', { ...ordersHeader(1), topic, attributes });
+    await ask('UPDATE_AND_CREATE_TOPIC', topicOf(topic, attributes));
     await send(topic);
     await send(topic);
   }

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import type { BrokerPlace, BrokerProcess } from '../processes/broker-process.ts';
 import { startBroker } from '../processes/gantry.ts';
+import { pullFields, sendFields } from '../processes/message-fields.ts';
 import { SmallDisk } from '../processes/small-disk.ts';
 import { Wire } from '../processes/wire.ts';
 
@@ -31,21 +32,7 @@ function placeOn(disk: SmallDisk): BrokerPlace {
 }
 
 async function send(wire: Wire, number: number): Promise<number> {
-  const fields = {
-    a: 'filler',
-    b: 'Filled',
-    c: 'TBW102',
-    d: 1,
-    e: 0,
-    f: 0,
-    g: 1_700_000_000_000,
-    h: 0,
-    i: '',
-    j: 0,
-    k: 'false',
-    m: 'false',
-    n: 'broker-a',
-  };
+  const fields = sendFields('Filled', 0, 1);
   const body = Buffer.alloc(50_000, `${number} `);
   return (await wire.call({ code: SEND_MESSAGE_V2, fields, body })).code;
 }
@@ -54,19 +41,7 @@ async function send(wire: Wire, number: number): Promise<number> {
 async function pulled({ address }: BrokerProcess): Promise<number> {
   using wire = await Wire.connect(address);
   for (let offset = 0; ;) {
-    const fields = {
-      consumerGroup: 'reader',
-      topic: 'Filled',
-      queueId: 0,
-      queueOffset: offset,
-      maxMsgNums: 32,
-      sysFlag: 4,
-      commitOffset: 0,
-      suspendTimeoutMillis: 0,
-      subscription: '*',
-      subVersion: 0,
-      expressionType: 'TAG',
-    };
+    const fields = pullFields('Filled', 0, offset);
     const answer = await wire.call({ code: PULL_MESSAGE, fields });
     if (answer.code !== 0) return offset;
     offset = Number(answer.fields['nextBeginOffset']);

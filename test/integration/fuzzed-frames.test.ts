@@ -2,8 +2,10 @@
 import { readFileSync } from 'node:fs';
 import { createConnection } from 'node:net';
 import { expect, test } from 'vitest';
+import { topicOf } from '../../simulation/life/group-client.ts';
 import { byLevel } from '../levels/level.ts';
 import { startBroker } from '../processes/gantry.ts';
+import { pullFields, sendFields } from '../processes/message-fields.ts';
 import { Scratch } from '../processes/scratch.ts';
 import { frameOf, Wire } from '../processes/wire.ts';
 
@@ -30,21 +32,7 @@ const sendWith = (properties: string): Buffer =>
   frameOf(
     {
       code: 310,
-      fields: {
-        a: 'fuzz',
-        b: 'Fuzzed',
-        c: 'TBW102',
-        d: 4,
-        e: 0,
-        f: 0,
-        g: 1,
-        h: 0,
-        i: `TAGS\u0001a\u0002${properties}`,
-        j: 0,
-        k: 'false',
-        m: 'false',
-        n: 'b',
-      },
+      fields: { ...sendFields('Fuzzed', 0, 4), g: 1, i: `TAGS\u0001a\u0002${properties}` },
       body: Buffer.from('body'),
     },
     1,
@@ -69,24 +57,7 @@ const valid = [
     ONEWAY,
   ),
   frameOf({ code: 370, fields: { topic: 'Fuzzed', recallHandle: 'djEgRnV6emVkIGIgMSBL' } }, 6),
-  frameOf(
-    {
-      code: 11,
-      fields: {
-        consumerGroup: 'fuzz',
-        topic: 'Fuzzed',
-        queueId: 0,
-        queueOffset: 0,
-        maxMsgNums: 32,
-        sysFlag: 4,
-        commitOffset: 0,
-        suspendTimeoutMillis: 0,
-        subscription: '*',
-        subVersion: 0,
-      },
-    },
-    2,
-  ),
+  frameOf({ code: 11, fields: pullFields('Fuzzed', 0, 0) }, 2),
   frameOf(
     {
       code: 34,
@@ -160,9 +131,7 @@ test(
       env: { NODE_OPTIONS: '--max-semi-space-size=1 --max-old-space-size=64' },
     });
     using maker = await Wire.connect(broker.address);
-    const topic = { topic: 'Fuzzed', defaultTopic: 'TBW102', readQueueNums: 4, writeQueueNums: 4 };
-    const rest = { perm: 6, topicFilterType: 'SINGLE_TAG', topicSysFlag: 0, order: 'false' };
-    await maker.success({ code: 17, fields: { ...topic, ...rest } });
+    await maker.success({ code: 17, fields: topicOf('Fuzzed', '', 4) });
     const random = randomFrom(20_251_125);
     let sent = 0;
     const throwFrames = async (until: number): Promise<void> => {

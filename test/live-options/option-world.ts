@@ -1,15 +1,11 @@
 /** A broker that runs with one set of options, and what its clients see of them. */
 
 import { DirectAdmin } from '../../client/mod.ts';
-import { heartbeatData } from '../../protocol/bodies/mod.ts';
-import {
-  brokerRequests,
-  type Command,
-  type Credentials,
-  decodeRecords,
-} from '../../protocol/mod.ts';
+import type { brokerRequests } from '../../protocol/mod.ts';
+import { type Command, type Credentials, decodeRecords } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
+import { pushHeartbeatOf } from '../../simulation/life/group-client.ts';
 import type { Host, Simulation } from '../../simulation/mod.ts';
 import type { MessageStore, StoreOptions } from '../../store/mod.ts';
 import { BROKER_AT, pullHeader, requestOf, sendHeader } from '../fakes/broker-world.ts';
@@ -101,18 +97,12 @@ export class OptionWorld {
   }
 
   beat(clientID: string, address = BROKER_AT): Promise<Command> {
-    const consumer = {
-      consumeFromWhere: 'CONSUME_FROM_LAST_OFFSET',
-      consumeType: 'CONSUME_PASSIVELY',
-      groupName: 'consumers',
-      messageModel: 'CLUSTERING',
-      subscriptionDataSet: [],
-      unitMode: false,
-    } as const;
-    const beat = { clientID, consumerDataSet: [consumer], producerDataSet: [] };
-    const content = heartbeatData.encode({ ...beat, heartbeatFingerprint: 0, withoutSub: false });
-    const { code } = brokerRequests.HEART_BEAT;
-    return this.client.call(address, { code, body: content });
+    const heartbeat = requestOf(
+      'HEART_BEAT',
+      {},
+      Buffer.from(pushHeartbeatOf(clientID, 'consumers')),
+    );
+    return this.client.call(address, heartbeat);
   }
 
   /** Whether the oldest file of the log has been removed after a few checks of the disk. */

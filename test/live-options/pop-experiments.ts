@@ -4,8 +4,9 @@ import { brokerRequests } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
 import { nameServerProgram } from '../../simulation/clusters/servers.ts';
+import { topicOf } from '../../simulation/life/group-client.ts';
 import { BROKER_AT } from '../fakes/broker-world.ts';
-import { ordersHeader, popClientOf } from '../fakes/pop-world.ts';
+import { popClientOf } from '../fakes/pop-world.ts';
 import type { Experiment, OptionWorld } from './option-world.ts';
 
 let groups = 0;
@@ -100,7 +101,7 @@ const prioritised = (
   given,
   prepare: async (world) => {
     await world.ask('UPDATE_AND_CREATE_TOPIC', {
-      ...ordersHeader(2),
+      ...topicOf('orders', '', 2),
       attributes: '+message.type=PRIORITY',
     });
     for (const queueId of [0, 0, 1, 1]) await world.send({ queueId });

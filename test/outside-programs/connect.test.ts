@@ -6,6 +6,7 @@ import { expect, test } from 'vitest';
 import { responseCodes } from '../../protocol/mod.ts';
 import type { ProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
 import { withProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
+import { topicOf } from '../../simulation/life/group-client.ts';
 import { BROKER_NAME, bodiesOf, RemotingProgram } from './remoting-program.ts';
 
 const LIBRARY_4_9_5 = 403;
@@ -30,16 +31,7 @@ test('a worker finds the masters, and creates the topic that has no route', () =
     expect((await route()).code).toBe(responseCodes.TOPIC_NOT_EXIST);
     const { body } = await worker.askNameServer('GET_BROKER_CLUSTER_INFO');
     expect(body.toString()).toContain(`"DefaultCluster":["${BROKER_NAME}"]`);
-    await worker.require('UPDATE_AND_CREATE_TOPIC', {
-      topic: TOPIC,
-      defaultTopic: 'TBW102',
-      readQueueNums: 1,
-      writeQueueNums: 1,
-      perm: 6,
-      topicFilterType: 'SINGLE_TAG',
-      topicSysFlag: 0,
-      order: false,
-    });
+    await worker.require('UPDATE_AND_CREATE_TOPIC', topicOf(TOPIC));
     await cluster.sleep(100);
     expect((await route()).code).toBe(responseCodes.SUCCESS);
   }));

@@ -13,7 +13,7 @@ export interface Answer {
 
 export interface Call {
   readonly code: number;
-  readonly fields?: Readonly<Record<string, string | number>>;
+  readonly fields?: Readonly<Record<string, string | number | boolean>>;
   readonly body?: Buffer;
 }
 

@@ -18,7 +18,7 @@ import {
   writtenOf,
 } from '../../simulation/clusters/servers.ts';
 import { Cluster, LOG_FILE_BYTES, ONE_CONTROLLER } from '../../simulation/life/cluster.ts';
-import { type Fields, GroupClient } from '../../simulation/life/group-client.ts';
+import { type Fields, GroupClient, pullOf } from '../../simulation/life/group-client.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { age } from '../stores/aging.ts';
 import { MemoryBucket } from './memory-bucket.ts';
@@ -136,10 +136,8 @@ export class BackupWorld extends Cluster {
   /** All that a consumer gets from the first queue of a topic. */
   async read(host: Host, topic = 'orders'): Promise<{ body: string; storeMs: number }[]> {
     const found = [];
-    const terms = { consumerGroup: 'readers', topic, queueId: 0, sysFlag: 4, subscription: '*' };
-    const usual = { maxMsgNums: 32, commitOffset: 0, suspendTimeoutMillis: 0, subVersion: 0 };
     for (let queueOffset = 0; ;) {
-      const answer = await this.call(host, 'PULL_MESSAGE', { ...terms, ...usual, queueOffset });
+      const answer = await this.call(host, 'PULL_MESSAGE', pullOf(topic, queueOffset));
       for (const { body, storeTimestamp } of decodeRecords(answer.body)) {
         found.push({ body: body.toString().trim(), storeMs: storeTimestamp });
       }

@@ -2,6 +2,7 @@
 import { equal } from 'node:assert/strict';
 import { decodeRecords } from '../../protocol/mod.ts';
 import { STORE } from '../../simulation/clusters/servers.ts';
+import { topicOf } from '../../simulation/life/group-client.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { KEY_PATH, keyLine } from '../stores/keys.ts';
 import { BackupWorld } from './backup-world.ts';
@@ -58,13 +59,7 @@ export class TierWorld extends BackupWorld {
   }
 
   async setTopic(host: Host, topic: string, attributes: string): Promise<void> {
-    const queues = { readQueueNums: 1, writeQueueNums: 1, perm: 6, defaultTopic: 'TBW102' };
-    const kind = { topicFilterType: 'SINGLE_TAG', order: false, attributes };
-    const { code } = await this.call(host, 'UPDATE_AND_CREATE_TOPIC', {
-      topic,
-      ...queues,
-      ...kind,
-    });
+    const { code } = await this.call(host, 'UPDATE_AND_CREATE_TOPIC', topicOf(topic, attributes));
     equal(code, 0);
   }
 

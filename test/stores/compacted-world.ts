@@ -1,6 +1,7 @@
 /** A broker on the simulated runtime with a compacted topic, tiny files and a log that expires at once. */
 import { decodeRecords, parseProperties, responseCodes } from '../../protocol/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
+import { topicOf } from '../../simulation/life/group-client.ts';
 import { type BrokerWorld, pullHeader, sendHeader } from '../fakes/broker-world.ts';
 
 export const ALL_HOURS = `deleteWhen=${Array.from({ length: 24 }, (_, hour) => hour).join(';')}`;
@@ -21,16 +22,7 @@ export function setTopic(
   attributes = '+cleanup.policy=COMPACTION',
   topic = 'orders',
 ) {
-  return ask('UPDATE_AND_CREATE_TOPIC', {
-    topic,
-    defaultTopic: 'TBW102',
-    readQueueNums: 1,
-    writeQueueNums: 1,
-    perm: 6,
-    topicFilterType: 'SINGLE_TAG',
-    order: false,
-    attributes,
-  });
+  return ask('UPDATE_AND_CREATE_TOPIC', topicOf(topic, attributes));
 }
 
 /** Sends messages that are given as `key=body`. */

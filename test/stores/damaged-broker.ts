@@ -14,6 +14,7 @@ import {
 } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { type Disk, type Runtime, sleep } from '../../runtime/mod.ts';
+import { topicOf } from '../../simulation/life/group-client.ts';
 import { Simulation } from '../../simulation/mod.ts';
 import { BROKER_AT, brokerConfig, pullHeader, STORE, sendHeader } from '../fakes/broker-world.ts';
 
@@ -42,9 +43,12 @@ const NOTHING = Buffer.alloc(4096);
 
 /** The queues of `bills` hold batches. */
 const TOPICS = ['orders', 'payments', 'bills'];
-const topicOf = (message: number): string => TOPICS[[0, 0, 2, 1][message % 4] as number] as string;
+const topicOfMessage = (message: number): string =>
+  TOPICS[[0, 0, 2, 1][message % 4] as number] as string;
 const messagesOf = (topic: string): number[] =>
-  Array.from({ length: MESSAGES }, (_, message) => message).filter((m) => topicOf(m) === topic);
+  Array.from({ length: MESSAGES }, (_, message) => message).filter(
+    (m) => topicOfMessage(m) === topic,
+  );
 
 type Requests = typeof brokerRequests;
 
@@ -100,20 +104,10 @@ export async function filledStore(isStopped: boolean): Promise<StoreFiles> {
       {},
       subscriptionGroupConfig.encode(changed),
     );
-    await client.ask('UPDATE_AND_CREATE_TOPIC', {
-      topic: 'bills',
-      defaultTopic: 'TBW102',
-      readQueueNums: 1,
-      writeQueueNums: 1,
-      perm: 6,
-      topicFilterType: 'SINGLE_TAG',
-      topicSysFlag: 0,
-      order: false,
-      attributes: '+queue.type=BatchCQ',
-    });
+    await client.ask('UPDATE_AND_CREATE_TOPIC', topicOf('bills', '+queue.type=BatchCQ'));
     for (let message = 0; message < MESSAGES; message++) {
       const properties = `KEYS\u0001key${message}\u0002`;
-      const header = sendHeader({ topic: topicOf(message), properties });
+      const header = sendHeader({ topic: topicOfMessage(message), properties });
       await client.ask('SEND_MESSAGE', header, Buffer.from(`${message}`.padEnd(BODY_BYTES)));
     }
     for (let message = 0; message < TIMED; message++) {
@@ -182,7 +176,7 @@ async function consume(client: Client, runtime: Runtime, topic: string): Promise
 /** Whether the broker finds the message by its key; waits while it says that its index is not whole. */
 async function isFound(client: Client, runtime: Runtime, message: number): Promise<boolean> {
   const range = { beginTimestamp: 0, endTimestamp: Number.MAX_SAFE_INTEGER };
-  const wanted = { topic: topicOf(message), key: `key${message}`, maxNum: 10, ...range };
+  const wanted = { topic: topicOfMessage(message), key: `key${message}`, maxNum: 10, ...range };
   for (;;) {
     const { code, remark } = await client.ask('QUERY_MESSAGE', wanted);
     if (remark?.includes('the message index is being built') !== true) return code === 0;

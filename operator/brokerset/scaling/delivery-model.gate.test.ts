@@ -4,6 +4,7 @@
  */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { pushHeartbeatOf } from '../../../simulation/life/group-client.ts';
 import { LiteClient, PopClient } from '../../../simulation/mod.ts';
 import { pullHeader } from '../../../test/fakes/broker-world.ts';
 import {
@@ -174,20 +175,8 @@ test('a connected broadcasting group keeps a broker group until it has pulled ev
     await it.putTopic('orders');
     await it.scale(2);
     const client = new LiteClient(it.callerOf('it-1'));
-    const subscriptionDataSet = [{ topic: 'orders', subString: '*', subVersion: 1 }];
-    const consumerDataSet = [
-      {
-        groupName: 'all',
-        consumeType: 'CONSUME_PASSIVELY',
-        messageModel: 'BROADCASTING',
-        subscriptionDataSet,
-      },
-    ];
-    await client.ask(
-      'HEART_BEAT',
-      {},
-      Buffer.from(JSON.stringify({ clientID: 'a', consumerDataSet })),
-    );
+    const beat = pushHeartbeatOf('a', 'all', ['orders'], 'BROADCASTING');
+    await client.ask('HEART_BEAT', {}, Buffer.from(beat));
     await it.send('it-1', 'orders', 'x');
     await it.scale(1);
     expect(it.said('DrainBlocked')).toContain('group all has not read them');

@@ -2,6 +2,7 @@
 import { expect, test, vi } from 'vitest';
 import { DirectAdmin } from '../../../client/mod.ts';
 import { API_VERSION } from '../../../manifest/mod.ts';
+import { requestOf, topicOf } from '../../../simulation/life/group-client.ts';
 import { LiteClient, PopClient } from '../../../simulation/mod.ts';
 import {
   at,
@@ -111,17 +112,12 @@ const CASES: Record<string, (it: ScaledCluster) => Promise<void>> = {
         epoch: 1,
         hostedQueues: { [1 - queueId]: [part] },
       };
-      const fields = {
-        topic: 'orders',
-        defaultTopic: 'TBW102',
-        readQueueNums: '1',
-        writeQueueNums: '1',
-        perm: '6',
-        topicFilterType: 'SINGLE_TAG',
-        order: 'false',
-      };
-      const body = Buffer.from(JSON.stringify(mapping));
-      expect(await it.callerOf(bname)({ code: 513, fields, body })).toMatchObject({ code: 0 });
+      const request = requestOf(
+        'UPDATE_AND_CREATE_STATIC_TOPIC',
+        topicOf('orders'),
+        JSON.stringify(mapping),
+      );
+      expect(await it.callerOf(bname)(request)).toMatchObject({ code: 0 });
       await client.ask('GET_SUBSCRIPTIONGROUP_CONFIG', { group: 'g' });
     }
     await new LiteClient(it.callerOf('it-1')).ask('UPDATE_CONSUMER_OFFSET', {

@@ -6,13 +6,13 @@ import { dashboardSchema, openCluster } from '../../../dashboard/mod.ts';
 import * as protocol from '../../../protocol/mod.ts';
 import { RemotingClient } from '../../../remoting/mod.ts';
 import { NAME_SERVER } from '../../../simulation/clusters/specs.ts';
+import { topicOf } from '../../../simulation/life/group-client.ts';
 import { PopClient } from '../../../simulation/mod.ts';
 import type { MessageStore } from '../../../store/mod.ts';
 import { ADMIN } from '../../cluster/spec.ts';
 import { sendHeader } from '../broker-world.ts';
 import type { ClosedCluster } from '../closed-cluster.ts';
 import { withClosedCluster } from '../closed-cluster.ts';
-import { ordersHeader } from '../pop-world.ts';
 
 const { brokerRequests, PROPERTY } = protocol;
 const BROKERS = [
@@ -199,7 +199,7 @@ export function commit(cluster: ClosedCluster, consumerGroup: string, topic: str
 /** Makes a topic and a group of this name, and a message. Returns its recall handle. */
 async function plant(cluster: ClosedCluster, name: string, feature: string): Promise<string> {
   const { attributes = '', properties, delayLevel } = FEATURES[feature] ?? {};
-  await ask(cluster, 'UPDATE_AND_CREATE_TOPIC', { ...ordersHeader(1), topic: name, attributes });
+  await ask(cluster, 'UPDATE_AND_CREATE_TOPIC', topicOf(name, attributes));
   const group = {
     groupName: name,
     attributes: feature === 'lite' ? { '+lite.bind.topic': name } : {},

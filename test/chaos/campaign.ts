@@ -60,6 +60,7 @@ export async function play({ name, replication, rate, trials, fault }: Campaign)
     hasGroupAddresses: true,
     diskBytes: trials.some((it) => processFaults[it.fault].needsDisks) ? DISK_BYTES : undefined,
   });
+  if (hasFullLoad) cluster.requireLoopback();
   await using load: Load = hasFullLoad
     ? new FullLoad(() => cluster.groupAddressOf(GROUP), FULL_RATE)
     : startJavaClient(cluster, rate);

@@ -107,6 +107,12 @@ export class ProcessCluster implements RunningCluster<ProcessServer>, AsyncDispo
     return `${this.network.host(`${site}-group-${group}`).address}:${PORTS.broker}`;
   }
 
+  /** Call it before the test's own process connects. An address in a namespace would lead elsewhere. */
+  requireLoopback(): void {
+    if (!(this.network instanceof Namespaces)) return;
+    throw new Error('Cannot connect from the test: the servers are in network namespaces');
+  }
+
   findMaster(group: string, site?: Site): ProcessServer | undefined {
     const brokers = this.brokersOf(group, site);
     const isElected = this.#electing.some(({ name }) => name === group);

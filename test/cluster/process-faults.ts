@@ -44,6 +44,7 @@ const table = {
   'planned handover': {
     fits: hasControllers,
     async strike(target) {
+      target.cluster.requireLoopback();
       using wire = await Wire.connect((await masterOf(target)).address);
       await wire.success({ code: brokerRequests.HAND_OVER.code });
     },

@@ -126,9 +126,10 @@ export default defineConfig({
           ...withProcesses,
           ...project('java'),
           env,
-          // These tests mostly wait for timers. The search measures outages, so there they run alone.
+          // Java clients give up after seconds, and four files of the release level starve them. The
+          // search measures outages, so there each file runs alone.
           maxConcurrency: 100,
-          maxWorkers: byLevel({ quick: 4, gate: 4, search: 1 }),
+          maxWorkers: byLevel({ quick: 4, gate: 4, release: 2, search: 1 }),
           testTimeout: 300_000,
           hookTimeout: 300_000,
         },

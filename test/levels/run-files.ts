@@ -16,6 +16,12 @@ const save = (item: string, isPassed: boolean, seconds = 0): void =>
   addResult(resultsFile, { step, item, isPassed, seconds });
 
 const recorder: Reporter = {
+  // Vitest's own report comes only at the end, which an interrupted run never reaches.
+  onTestCaseResult(test) {
+    for (const { message, diff = '' } of test.result().errors ?? []) {
+      console.log(`Failed: ${pathOf(test.module)} > ${test.fullName}\n${message}\n${diff}`);
+    }
+  },
   onTestModuleEnd(module) {
     const seconds = Math.round(module.diagnostic().duration / 100) / 10;
     // After an edit, the result says nothing about the commit.

@@ -156,4 +156,4 @@ test('every message appears where and when the model says, and no other', async 
     ),
     { numRuns: byLevel({ quick: 15, gate: 40, search: 100 }), seed: 1 },
   );
-}, 240_000);
+});

@@ -38,43 +38,39 @@ async function limit(cluster: ClosedCluster, quota: Quota): Promise<void> {
   await users.updateUser(cluster.master, 'alpha', { quota });
 }
 
-test(
-  'after a request has moved more than a quota allows, the next one is refused',
-  { timeout: 120_000 },
-  () =>
-    withClosedCluster({ brokers: [...BROKER_SETTINGS, NO_CHECKS] }, async (cluster) => {
-      const user = await addTeam(cluster, 'alpha');
-      const { store } = cluster.masterBroker;
-      const [moving, uncounted] = [new Set<string>(), new Set<string>()];
-      let rate = 1;
-      // A changed quota starts with its full credit.
-      const renew = () => limit(cluster, { sendBytes: ++rate, receiveBytes: rate });
-      for (const feature of byLevel({
-        quick: SOME,
-        gate: Object.keys(FEATURES),
-      })) {
-        await limit(cluster, { sendBytes: 0, receiveBytes: 0 });
-        const application = new Application(cluster, user, feature);
-        application.body = 'x'.repeat(BODY_BYTES);
-        await application.start();
-        await application.ask('ACK_MESSAGE', { header: { liteTopic: application.own.liteTopic } });
-        await renew();
-        for (const name of NAMES) {
-          const start = store.appendedEnd;
-          const received = [await application.ask(name), ...application.pushed.splice(0)];
-          const moved = [...received.map(({ body }) => body), ...recordsFrom(store, start)];
-          if (!moved.some((bytes) => bytes.includes(application.body))) continue;
-          moving.add(name);
-          if ((await application.ask(name)).code !== FLOW_CONTROL) {
-            uncounted.add(`${name} ${feature}`);
-          }
-          await renew();
+test('after a request has moved more than a quota allows, the next one is refused', () =>
+  withClosedCluster({ brokers: [...BROKER_SETTINGS, NO_CHECKS] }, async (cluster) => {
+    const user = await addTeam(cluster, 'alpha');
+    const { store } = cluster.masterBroker;
+    const [moving, uncounted] = [new Set<string>(), new Set<string>()];
+    let rate = 1;
+    // A changed quota starts with its full credit.
+    const renew = () => limit(cluster, { sendBytes: ++rate, receiveBytes: rate });
+    for (const feature of byLevel({
+      quick: SOME,
+      gate: Object.keys(FEATURES),
+    })) {
+      await limit(cluster, { sendBytes: 0, receiveBytes: 0 });
+      const application = new Application(cluster, user, feature);
+      application.body = 'x'.repeat(BODY_BYTES);
+      await application.start();
+      await application.ask('ACK_MESSAGE', { header: { liteTopic: application.own.liteTopic } });
+      await renew();
+      for (const name of NAMES) {
+        const start = store.appendedEnd;
+        const received = [await application.ask(name), ...application.pushed.splice(0)];
+        const moved = [...received.map(({ body }) => body), ...recordsFrom(store, start)];
+        if (!moved.some((bytes) => bytes.includes(application.body))) continue;
+        moving.add(name);
+        if ((await application.ask(name)).code !== FLOW_CONTROL) {
+          uncounted.add(`${name} ${feature}`);
         }
+        await renew();
       }
-      expect([...uncounted]).toEqual([]);
-      expect(moving.size).toBeGreaterThanOrEqual(15);
-    }),
-);
+    }
+    expect([...uncounted]).toEqual([]);
+    expect(moving.size).toBeGreaterThanOrEqual(15);
+  }));
 
 test('the part of a static topic that another broker has counts too', () =>
   withClosedCluster({}, async (cluster) => {

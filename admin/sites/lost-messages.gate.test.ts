@@ -328,5 +328,4 @@ test.each(seeds({ quick: 1, gate: 2, search: 150 }))(
     await simulation.run(13_000);
     await simulation.settle(verify(client, disasters.senders));
   },
-  60_000,
 );

@@ -168,7 +168,6 @@ test.each([
     // `createTopic` sends one more message.
     expect(kept).toEqual([41, 41, 41]);
   },
-  60_000,
 );
 
 test.each(['cuts its log', 'is killed after the cut', 'copies the log anew'] as const)(

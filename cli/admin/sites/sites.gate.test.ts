@@ -124,7 +124,7 @@ test('the drill fails for a standby that could not serve the tiered messages, or
   await pair.simulation.run(11_000);
   expect(await run(drill, 'east')).toMatch(/standby fails to read .* is missing.*not ready/s);
   expect(await run(switchOver, 'west')).toBe('This site is the primary of a');
-}, 30_000);
+});
 
 test('the drill fails for a standby that cannot reach its bucket, also before the first upload', async () => {
   const { pair, run } = await twoGroups({ groups: ['a'], east: TIERED_SITE, west: TIERED_SITE });

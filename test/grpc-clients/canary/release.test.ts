@@ -23,6 +23,8 @@ const GROUPS = ['remoting', 'grpc'].flatMap((protocol) =>
   TOPICS.map((topic) => ({ group: `${protocol}-${topic}`, topic })),
 );
 const RULE = { 'canary.messages': "version = 'canary'", 'canary.consumers': 'canary' };
+/** On a busy machine, the canary needs longer to start than the default timeout. */
+const WHILE_STARTING = { 'canary.timeout.seconds': '600' };
 const NO_RULE = { 'canary.messages': undefined, 'canary.consumers': undefined };
 const QUEUES = 4;
 const MESSAGE_GROUPS = 8;
@@ -59,10 +61,11 @@ test('a canary gets only its messages, and none is lost or out of order', async 
   await using load = new Load(nameServers, release.sent, release.recording.write);
   await release.untilAllGet('stable', 'stable');
 
-  await setGroups(RULE);
+  await setGroups({ ...RULE, ...WHILE_STARTING });
   const first = { fromUs: nowUs(), untilUs: 0 };
   const canary = await release.start('canary');
   await release.untilAllGet('canary', 'canary');
+  await setGroups({ 'canary.timeout.seconds': undefined });
   await failOver(cluster);
   await release.untilAllGet('canary', 'canary');
   first.untilUs = nowUs();

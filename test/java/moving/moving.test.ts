@@ -225,6 +225,8 @@ async function startElectedGroup(site: Site, ourCount: number) {
     enableControllerMode: true,
     controllerAddr: controllerOf(site),
     allAckInSyncStateSet: true,
+    // One broker serves alone at times. By default, Gantry would wait for a majority.
+    minInSyncReplicas: 1,
     // On a busy machine, controllers must not elect by themselves.
     controllerHeartBeatTimeoutMills: 30_000,
   };

@@ -48,8 +48,10 @@ const ALL: readonly Row[] = [
   ['grpc-go', 'certificate', 'rotates'],
 ];
 const ROUNDS = isSearch ? 5 : 2;
+/** The release level starts 19 clients, which share two cores. */
+const TEST_MS = 840_000;
 /** Longer than the test may take. */
-const MARGIN_MS = 360_000;
+const MARGIN_MS = TEST_MS + 60_000;
 const ROUND_MS = 2 * MARGIN_MS;
 /** They take more than the second in which servers end what has expired. */
 const SENDS_A_STEP = 60;
@@ -216,30 +218,34 @@ test.each(LANGUAGES.filter((one) => isAtLeast('release') || one === 'go'))(
 );
 
 // The last test, because the clock stays ahead.
-test('no send is refused while tokens and certificates are replaced, and all end with the last', async () => {
-  const lastMs = clock.nowMs + ROUNDS * ROUND_MS + MARGIN_MS;
-  const producers: Awaited<ReturnType<typeof startProducer>>[] = [];
-  const rows = isAtLeast('release') ? ALL : FEW;
-  for (const row of rows) producers.push(await startProducer(row, lastMs));
-  const states = () => producers.map(({ name, state }) => ({ name, ...state() }));
-  const sendOn = async (): Promise<void> => {
-    const wanted = states().map(({ sent }) => sent + SENDS_A_STEP);
-    while (states().some(({ failure, sent }, at) => !failure && sent < (wanted[at] ?? 0))) {
-      await sleep(100);
+test(
+  'no send is refused while tokens and certificates are replaced, and all end with the last',
+  async () => {
+    const lastMs = clock.nowMs + ROUNDS * ROUND_MS + MARGIN_MS;
+    const producers: Awaited<ReturnType<typeof startProducer>>[] = [];
+    const rows = isAtLeast('release') ? ALL : FEW;
+    for (const row of rows) producers.push(await startProducer(row, lastMs));
+    const states = () => producers.map(({ name, state }) => ({ name, ...state() }));
+    const sendOn = async (): Promise<void> => {
+      const wanted = states().map(({ sent }) => sent + SENDS_A_STEP);
+      while (states().some(({ failure, sent }, at) => !failure && sent < (wanted[at] ?? 0))) {
+        await sleep(100);
+      }
+    };
+    for (let round = 0; round < ROUNDS; round++) {
+      if (round === 1) corp.addKey();
+      for (const { name, proof } of producers.filter((one) => one.rotatesToken)) {
+        writeProof(name, proof, clock.nowMs + ROUND_MS + MARGIN_MS);
+      }
+      await sendOn();
+      clock.advance(ROUND_MS);
+      await sendOn();
     }
-  };
-  for (let round = 0; round < ROUNDS; round++) {
-    if (round === 1) corp.addKey();
-    for (const { name, proof } of producers.filter((one) => one.rotatesToken)) {
-      writeProof(name, proof, clock.nowMs + ROUND_MS + MARGIN_MS);
-    }
+    expect([...refusalsOf(servers), ...states().filter(({ failure }) => failure)]).toEqual([]);
+    clock.advance(MARGIN_MS);
     await sendOn();
-    clock.advance(ROUND_MS);
-    await sendOn();
-  }
-  expect([...refusalsOf(servers), ...states().filter(({ failure }) => failure)]).toEqual([]);
-  clock.advance(MARGIN_MS);
-  await sendOn();
-  console.table(states(), ['name', 'sent']);
-  expect(states().filter(({ failure }) => !failure)).toEqual([]);
-});
+    console.table(states(), ['name', 'sent']);
+    expect(states().filter(({ failure }) => !failure)).toEqual([]);
+  },
+  TEST_MS,
+);

@@ -9,6 +9,8 @@ import {
   topicConfigAndQueueMapping,
 } from '../../protocol/bodies/mod.ts';
 import { check, describeViolations } from '../history/checker.ts';
+import type { Event } from '../history/events.ts';
+import type { History } from '../history/history.ts';
 import { JavaClient } from '../history/java-client.ts';
 import { isAtLeast } from '../levels/level.ts';
 import type { BrokerPlace, BrokerProcess } from '../processes/broker-process.ts';
@@ -64,7 +66,7 @@ test.each(isAtLeast('release') ? peers : peers.slice(-1))(
     await using _again = await startBroker(place('broker-a', 1));
     await sleep(1000);
     await client.resumed(MOVED_MS);
-    expect(describeViolations(check(await client.finish()))).toEqual([]);
+    expect(describeViolations(check(inLogicalQueues(await client.finish())))).toEqual([]);
 
     // Each logical queue once, consumed to its end.
     const row = `^${TOPIC} +__syslo__global__ +(\\d) +(\\d+) +(\\d+) +0 `;
@@ -108,6 +110,15 @@ test('a mapping that one of both brokers has stored is read by the other', async
   expect(left.map(({ mappingDetail }) => mappingDetail?.hostedQueues.size)).toEqual([2, 3, 4]);
   expect(found).toEqual([undefined, ...left.slice(0, -1)]);
 });
+
+/** An answer names the broker that has the queue now, and a delivery names none. Both mean one queue. */
+function inLogicalQueues({ events }: History): Event[] {
+  return events.map((event) => {
+    const isPlaced = event.type === 'acknowledged' || event.type === 'delivered';
+    if (!isPlaced || event.place === undefined) return event;
+    return { ...event, place: { ...event.place, brokerGroup: 'logical' } };
+  });
+}
 
 /** Runs mqadmin, which exits with 0 also if it fails, and keeps copies of mappings in "tmpdir". */
 async function run(command: string, folder: string): Promise<string> {

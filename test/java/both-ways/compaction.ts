@@ -45,10 +45,16 @@ export async function expectKeys(wire: Wire, newest: ReadonlyMap<string, number>
   await expect.poll(async () => new Map(await readKeys(wire)), POLLING).toEqual(newest);
 }
 
-/** RocketMQ leaves its last file as it is, which has up to 19 messages. */
-export async function expectCompacted(wire: Wire, newest: ReadonlyMap<string, number>) {
+/**
+ * RocketMQ leaves its last file as it is, which has up to 19 messages. Gantry compacts once a third of
+ * the queue is new, so each look adds a value.
+ */
+export async function expectCompacted(wire: Wire, newest: Map<string, number>) {
   await expectKeys(wire, newest);
-  const count = async (): Promise<number> => (await readKeys(wire)).length;
+  const count = async (): Promise<number> => {
+    newest.set('hot0', Number((await send(wire, TOPIC, { KEYS: 'hot0' }))['queueOffset']));
+    return (await readKeys(wire)).length;
+  };
   await expect.poll(count, POLLING).toBeLessThan(newest.size + 30);
   await expectKeys(wire, newest);
 }

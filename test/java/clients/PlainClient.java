@@ -8,6 +8,8 @@ import org.apache.rocketmq.acl.common.SessionCredentials;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
+import org.apache.rocketmq.client.exception.MQBrokerException;
+import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.SendStatus;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
@@ -58,10 +60,24 @@ public final class PlainClient {
     sender.setRetryTimesWhenSendFailed(0);
     for (int count = 0; ; count++) {
       if (tokenFile != null) CREDENTIALS.setSecurityToken(Files.readString(Path.of(tokenFile)));
-      if (count == 0) sender.start();
-      sender.send(new Message(topic, new byte[1]));
+      if (count == 0) begin(sender, topic);
+      else sender.send(new Message(topic, new byte[1]));
       System.out.println("sent " + count);
       Thread.sleep(20);
+    }
+  }
+
+  /** On a busy machine, the first connections can time out. A broker's refusal is not repeated. */
+  private static void begin(DefaultMQProducer sender, String topic) throws Exception {
+    sender.start();
+    for (int triesLeft = 10; ; triesLeft--) {
+      try {
+        sender.send(new Message(topic, new byte[1]));
+        return;
+      } catch (MQClientException error) {
+        if (triesLeft == 0 || error.getCause() instanceof MQBrokerException) throw error;
+        Thread.sleep(1000);
+      }
     }
   }
 

@@ -15,12 +15,6 @@ import { long } from './values.ts';
 
 const older: readonly KnownDifference[] = [
   {
-    reason: 'Java makes a group whose name leaves no room for that of its retry topic',
-    place: /./,
-    after: (steps) => steps.some((step) => describeStep(step).includes(long(249))),
-    example: [createGroup({ groupName: long(249) })],
-  },
-  {
     reason: 'Says how many there are, as later releases do; earlier clients do not look',
     requests: ['GET_ALL_TOPIC_CONFIG', 'GET_ALL_SUBSCRIPTIONGROUP_CONFIG'],
     place: /^fields\.total(?:Topic|Group)Num$/,

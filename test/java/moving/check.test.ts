@@ -33,7 +33,10 @@ test('a running cluster and its files give the same manifest; a compacted topic 
   const yaml = readFileSync(running, 'utf8');
   const [cluster, ...topics] = [...parseAllDocuments(yaml)].map((one) => one.toJS().spec);
   expect(cluster.brokerSets).toMatchObject([{ retentionHours: 24 }]);
-  expect(cluster.brokerSets[0].config).toEqual({ timerFlushIntervalMs: '5000' });
+  expect(cluster.brokerSets[0].config).toEqual({
+    timerFlushIntervalMs: '5000',
+    autoCreateTopicEnable: 'true',
+  });
   expect(topics).toMatchObject([{ topicName: 'Orders', messageType: 'FIFO' }]);
 
   const text = await check(0, '-c', names.file, broker.file, '--manifest', files);

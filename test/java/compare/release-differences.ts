@@ -15,6 +15,12 @@ import { long } from './values.ts';
 
 const older: readonly KnownDifference[] = [
   {
+    reason: 'Java makes a group whose name leaves no room for that of its retry topic',
+    place: /./,
+    after: (steps) => steps.some((step) => describeStep(step).includes(long(249))),
+    example: [sendMessage(), askBroker('PEEK_MESSAGE', { consumerGroup: long(249) })],
+  },
+  {
     reason: 'Says how many there are, as later releases do; earlier clients do not look',
     requests: ['GET_ALL_TOPIC_CONFIG', 'GET_ALL_SUBSCRIPTIONGROUP_CONFIG'],
     place: /^fields\.total(?:Topic|Group)Num$/,

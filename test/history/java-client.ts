@@ -155,3 +155,12 @@ export class JavaClient implements AsyncDisposable {
     await this.process.stop('SIGKILL');
   }
 }
+
+/**
+ * The events of several running clients up to one moment. Otherwise a file that is read later could
+ * have the delivery of a send that an earlier file lacks.
+ */
+export function eventsOf(clients: Iterable<JavaClient>): Event[] {
+  const nowMs = Date.now();
+  return Array.from(clients).flatMap(({ events }) => events.filter(({ atMs }) => atMs < nowMs));
+}

@@ -7,7 +7,7 @@ import { check, describeViolations, findOpenDebts } from '../../history/checker.
 import type { Event } from '../../history/events.ts';
 import { figuresOf, longestPauseMs } from '../../history/figures.ts';
 import { History } from '../../history/history.ts';
-import { JavaClient, type JavaOptions } from '../../history/java-client.ts';
+import { eventsOf, JavaClient, type JavaOptions } from '../../history/java-client.ts';
 import type { Running } from '../../processes/running.ts';
 import { Scratch } from '../../processes/scratch.ts';
 import type { RealNodes } from '../real-nodes.ts';
@@ -54,7 +54,7 @@ export class Applications implements AsyncDisposable {
 
   /** The topic may have messages of other clients, too. They are left out. */
   get history(): History {
-    const events = [...this.#clients.values()].flatMap((client) => client.events);
+    const events = eventsOf(this.#clients.values());
     const names = [...this.#clients.keys()];
     const isOwn = (it: Event) =>
       it.type !== 'delivered' || names.some((name) => it.id.startsWith(name));

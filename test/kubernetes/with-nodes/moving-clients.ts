@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { check, describeViolations, findOpenDebts } from '../../history/checker.ts';
 import { History } from '../../history/history.ts';
-import type { JavaClient, JavaOptions } from '../../history/java-client.ts';
+import { eventsOf, type JavaClient, type JavaOptions } from '../../history/java-client.ts';
 import { awaitDeliveries } from '../traffic.ts';
 import { until } from '../until.ts';
 import { type Secret, showFigures, startJavaClient } from './applications.ts';
@@ -85,6 +85,6 @@ export class MovingClients {
   }
 
   #read(): History {
-    return new History(this.#lives.flatMap(({ events }) => events));
+    return new History(eventsOf(this.#lives));
   }
 }

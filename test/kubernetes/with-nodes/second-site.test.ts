@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { API_VERSION, type SiteStatus } from '../../../manifest/mod.ts';
 import { History } from '../../history/history.ts';
+import { byLevel } from '../../levels/level.ts';
 import { Scratch } from '../../processes/scratch.ts';
 import { run } from '../api-server.ts';
 import { type RealNodes, startNodes } from '../real-nodes.ts';
@@ -14,7 +15,7 @@ import { showFigures } from './applications.ts';
 import { Namespace, print } from './namespace.ts';
 import { OrderedLoad } from './ordered-load.ts';
 
-const SWITCHOVERS = Number(process.env['SWITCHOVERS'] ?? 10);
+const SWITCHOVERS = byLevel({ quick: 2, gate: 2, search: 10 });
 const PAUSES = [
   ['acknowledged', 'probe'],
   ['acknowledged', 'remoting'],

@@ -15,6 +15,8 @@ import { until } from '../until.ts';
 import { print, SLOW_MS } from './namespace.ts';
 
 export const PEER = fileURLToPath(new URL('../../java/peer', import.meta.url));
+/** Messages a second. Up to four applications each read all of them, on two cores. */
+const RATE = 20;
 const PRODUCERS = ['default', 'patient'] as const;
 const LOOK_MS = 1000;
 
@@ -81,6 +83,7 @@ export class Applications implements AsyncDisposable {
       prefix: `${name}.`,
       producers: onlyReads ? [] : PRODUCERS,
       senders: 2,
+      rate: RATE,
       consumer: 'concurrent',
     };
     const client = startJavaClient(folder, options, secret, (words, flags) => {

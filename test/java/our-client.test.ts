@@ -22,7 +22,6 @@ test('the Java broker delivers what is committed or checked, and matches the fil
     folder: `${scratch.path}/broker`,
     nameServer: nameServers,
     options: {
-      brokerFastFailureEnable: false,
       enablePropertyFilter: true,
       maxMessageSize: 16_384,
       transactionTimeOut: 3000,
@@ -81,7 +80,7 @@ const releases = byLevel<readonly Release[]>({
 test.each(releases)('every kind of consumer works with the broker of %s', async (release) => {
   using scratch = new Scratch();
   await using _names = await startJavaNameServer(nameServers, `${scratch.path}/names`);
-  const options = { brokerFastFailureEnable: false, enableLmq: true, enableMultiDispatch: true };
+  const options = { enableLmq: true, enableMultiDispatch: true };
   const place = { address, folder: `${scratch.path}/broker`, nameServer: nameServers, options };
   await using _broker = await startJavaBroker(place, undefined, JARS[release]);
   const common = { nameServers, requestTimeoutMs: 20_000, routePollMs: 1000 };

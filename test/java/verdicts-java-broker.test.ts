@@ -8,7 +8,7 @@ import { Scratch } from '../processes/scratch.ts';
 import { expectJavaEvidence, expectVerdicts } from './verdicts/checks.ts';
 import { plantGroups } from './verdicts/plant.ts';
 
-const options = { traceTopicEnable: true, brokerFastFailureEnable: false };
+const options = { traceTopicEnable: true };
 
 test('each fault of a group gets its verdict on a Java broker', async () => {
   using scratch = new Scratch();

@@ -21,7 +21,6 @@ function placeIn(folder: string): BrokerPlace {
   const options = {
     ...settingsOf('pending'),
     brokerName: 'broker-a',
-    brokerFastFailureEnable: false,
     enablePropertyFilter: true,
     recallMessageEnable: true,
     transactionTimeOut: 1000,

@@ -54,7 +54,6 @@ test.each(isAtLeast('release') ? tours : tours.slice(0, 1))(
       options: {
         ...settingsOf('pending'),
         brokerName: 'broker-a',
-        brokerFastFailureEnable: false,
         ...options,
       },
     };

@@ -24,7 +24,7 @@ test('each broker has all keys of those before it, without their log', async () 
   const place = {
     address: '127.0.57.1:10911',
     folder: scratch.path,
-    options: { ...options, brokerName: 'broker-a', brokerFastFailureEnable: false },
+    options: { ...options, brokerName: 'broker-a' },
   };
   const newest = new Map<string, number>();
   for (const [turn, { start, signal }] of stays.slice(0, isAtLeast('release') ? 4 : 2).entries()) {

@@ -34,7 +34,7 @@ const steps = [
 
 test('a store with all parts in RocksDB opens when the refusals are followed', async () => {
   using scratch = new Scratch();
-  const options = { ...settingsOf('pending'), brokerFastFailureEnable: false };
+  const options = settingsOf('pending');
   const place = { address: '127.0.156.1:10911', folder: scratch.path, options };
   await using java = await startNewerBroker({ ...place, options: { ...options, ...inRocksDb } });
   using before = await Wire.connect(java.address);

@@ -67,8 +67,7 @@ beforeAll(async () => {
     ...closedFor(JAVA_ADMIN),
     authenticationMetadataProvider: `${providers}.authentication.provider.LocalAuthenticationMetadataProvider`,
     authorizationMetadataProvider: `${providers}.authorization.provider.LocalAuthorizationMetadataProvider`,
-    // Otherwise it drops requests on a busy machine, and needs seconds for its statistics.
-    brokerFastFailureEnable: false,
+    // Otherwise it needs seconds for its statistics.
     timerWheelEnable: false,
     // It stores nothing, because it can crash when it reads the queues of a deleted topic.
     startAcceptSendRequestTimeStamp: 4_000_000_000_000,

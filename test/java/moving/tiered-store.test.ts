@@ -36,7 +36,6 @@ const QUEUES = TOPICS.flatMap(({ queues, ...rest }) =>
 
 const TIERED = {
   ...settingsOf('pending'),
-  brokerFastFailureEnable: false,
   enabledAppendPropCRC: true,
   cleanResourceInterval: 1000,
   messageStorePlugIn: 'org.apache.rocketmq.tieredstore.TieredMessageStore',

@@ -20,9 +20,10 @@ test.each([
   { file: `-----BEGIN RSA PRIVATE KEY-----\n${SECRET}\n-----END RSA PRIVATE KEY-----` },
   { log: `"Authorization: Bearer ${SECRET}"` },
   { log: JSON.stringify({ said: JSON.stringify({ accessKey: SECRET, next: 1 }) }) },
-])('%j has no secret any more', (value) => {
-  const text = JSON.stringify(redact(value));
-  expect(text).not.toContain(SECRET);
+])('%j has no secret any more, also if another object holds it as a text', (value) => {
+  expect(JSON.stringify(redact(value))).not.toContain(SECRET);
+  const status = { accepted: { spec: JSON.stringify(value) } };
+  expect(JSON.stringify(redact({ status }))).not.toContain(SECRET);
 });
 
 test('what is not secret stays as it is', () => {

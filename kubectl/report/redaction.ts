@@ -42,7 +42,10 @@ const ANNOTATION_CHARACTERS_MAX = 256;
 
 /** A copy of a Kubernetes object, or of a part of one, without secrets. */
 export function redact(value: unknown): unknown {
-  if (typeof value === 'string') return redactText(value);
+  if (typeof value === 'string') {
+    const document = findDocumentIn(value);
+    return document === undefined ? redactText(value) : JSON.stringify(redact(document));
+  }
   if (Array.isArray(value)) {
     return value.map((one, index) => {
       const before: unknown = value[index - 1];
@@ -56,6 +59,16 @@ export function redact(value: unknown): unknown {
       .filter(([name]) => name !== 'managedFields')
       .map(([name, one]) => [name, redactField(name, one)]),
   );
+}
+
+/** A text can hold a whole object, as a status holds the spec that was last accepted. */
+function findDocumentIn(text: string): unknown {
+  if (!/^\s*[{[]/.test(text)) return undefined;
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
 }
 
 function redactField(name: string, value: unknown): unknown {

@@ -164,7 +164,8 @@ test.each([
     dashboard: { route: { gateway, host: 'admin.example.com', path: '/mq' } },
     proxy: { replicas: 1, tls: { mode: 'Permissive' }, listeners },
   });
-  await world.approve('rocketmqclusters', 'it');
+  // Only the first of these edits opens the cluster to strangers.
+  if (kind === 'TLSRoute') await world.approve('rocketmqclusters', 'it');
   for (const name of [`${kind} it-proxy`, 'HTTPRoute it-dashboard']) {
     await expect.poll(statusText, PATIENT).toContain(`no Gateway has accepted ${name} yet`);
   }

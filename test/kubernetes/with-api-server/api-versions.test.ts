@@ -56,9 +56,11 @@ async function changeTopic(version: string, name: string, queues: number): Promi
   await world.awaitCondition('topics', name, NO_CLUSTER);
 }
 
+const podUids = async () => (await world.list('pods')).map(({ metadata }) => metadata.uid);
+
 async function pods(): Promise<readonly unknown[]> {
   await converged({ world, namespace: 'default' });
-  return (await world.list('pods')).map(({ metadata }) => metadata.uid);
+  return podUids();
 }
 
 async function expectStoredAs(version: string): Promise<void> {
@@ -78,12 +80,13 @@ async function storeAs(version: string): Promise<void> {
   await expectStoredAs(version);
 }
 
-test('the operator runs clusters with CRDs that serve only v1alpha1', async () => {
+test('the operator starts clusters with CRDs that serve only v1alpha1, and asks for newer ones', async () => {
   await world.server.apply(clusterManifest({ config }));
   await changeTopic('v1alpha1', 'a', 1);
   await changeTopic('v1alpha1', 'b', 1);
-  firstPods = await pods();
-  expect(firstPods).toHaveLength(2);
+  await expect.poll(podUids).toHaveLength(2);
+  firstPods = await podUids();
+  await expect.poll(() => world.operator.output).toContain('the CRD of BrokerSet is older');
   expect((await plugin(world.server, ['storage-version', 'v1'])).output).toContain('upgrade them');
 });
 

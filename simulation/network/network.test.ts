@@ -134,6 +134,11 @@ test('of two partitions between the same machines one may end before the other',
   expect(far.input).toBe('held');
 });
 
+test('a partition of a machine that does not exist is refused', async () => {
+  const { simulation } = await connected(1);
+  expect(() => simulation.network.partition('client', 'sever')).toThrow('No machine is named');
+});
+
 test('a partition may be one way', async () => {
   const { simulation, connection, serverConnection, near, far } = await connected(1);
   simulation.network.partition('client', 'server', true);

@@ -98,6 +98,10 @@ export class SharedNetwork {
    * ends the partition.
    */
   partition(from: string, to: string, oneWay = false): () => void {
+    for (const name of [from, to]) {
+      // A misspelt name would cut nothing, and its test would pass without the fault.
+      if (this.#machines.get(name)?.name !== name) throw new Error(`No machine is named "${name}"`);
+    }
     const ways = oneWay ? [`${from}>${to}`] : [`${from}>${to}`, `${to}>${from}`];
     for (const way of ways) this.#cuts.set(way, (this.#cuts.get(way) ?? 0) + 1);
     return () => {

@@ -67,7 +67,7 @@ export const clusterSituations = {
   },
   GantryBrokerExpired: async () => {
     const cluster = await started();
-    cluster.simulation.network.partition('broker', 'nameserver');
+    cluster.cut(cluster.broker.name, cluster.nameServer.name);
     return pass(cluster, 5);
   },
   GantryBrokerReadOnly: async () => {

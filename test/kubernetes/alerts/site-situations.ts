@@ -49,7 +49,7 @@ export const siteSituations: readonly (readonly [string, () => Promise<Recording
   [
     'a standby that elects nobody',
     () => restartWithout('west', 'west-controller0'),
-    ['GantryStandbyBehind'],
+    ['GantryNoControllerLeader', 'GantryStandbyBehind'],
   ],
   [
     'a primary that restarts alone',

@@ -174,6 +174,10 @@ export class Cluster {
     return host;
   }
 
+  hasHost(name: string): boolean {
+    return this.#hosts.some((host) => host.name === name);
+  }
+
   /** Brokers that start from now on have this mode. Starts the other servers that it needs. */
   enter(mode: ModeName): void {
     this.modeName = mode;

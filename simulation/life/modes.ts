@@ -35,6 +35,7 @@ interface Group {
   readonly master: Host;
   readonly state: BrokerGroup | undefined;
   configuredMaster: Host;
+  hasHost(name: string): boolean;
   brokerOn(host: Host): Broker | undefined;
   idOf(host: Host): number;
   termOf(host: Host): number;
@@ -129,7 +130,7 @@ export const modes: Readonly<Record<ModeName, Mode>> = {
 export async function stopClients(cluster: Group, slaves: readonly Host[]): Promise<void> {
   const end = cluster.endOf(cluster.master);
   for (const name of ['clients', 'applications', 'proxy']) {
-    cluster.simulation.network.partition(name, cluster.master.name);
+    if (cluster.hasHost(name)) cluster.simulation.network.partition(name, cluster.master.name);
   }
   const isCopied = (): boolean => slaves.some((host) => cluster.endOf(host) >= end);
   await cluster.require('a slave has what clients have seen', isCopied);

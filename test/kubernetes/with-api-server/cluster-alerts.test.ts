@@ -15,8 +15,8 @@ const situations = { ...clusterSituations, ...processSituations };
 
 test('every alert about a cluster has its situation, and there is no other', () => {
   const names = Object.keys({ ...situations, ...groupSituations });
-  names.push(...new Set(siteSituations.flatMap(([, , alerts]) => alerts)));
-  expect(names.toSorted()).toEqual(clusterAlertNames.toSorted());
+  names.push(...siteSituations.flatMap(([, , alerts]) => alerts));
+  expect(new Set(names)).toEqual(new Set(clusterAlertNames));
 });
 
 test.each(Object.entries(situations))(

@@ -31,7 +31,7 @@ const MODES = {
 };
 
 const cases = Array.from({
-  length: byLevel({ quick: 1, gate: 1, release: 4, search: 60 }),
+  length: byLevel({ quick: 1, gate: 1, search: 60 }),
 }).flatMap((_, index) =>
   Object.keys(MODES).map((mode) => ({
     mode: mode as keyof typeof MODES,

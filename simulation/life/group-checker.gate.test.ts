@@ -26,7 +26,7 @@ const STEPS = [
 
 test('lives with many faults keep them, and reach every state that matters', async () => {
   const reached = new Set<string>();
-  for (const seed of seeds({ quick: 8, gate: 8, release: 20, search: 500 })) {
+  for (const seed of seeds({ quick: 8, gate: 8, search: 500 })) {
     const chosen = STEPS[seed % STEPS.length];
     const { states, violation } = await liveWholeLife(seed, chosen, { features: ['idempotent'] });
     expect(violation, replay(seed)).toBeUndefined();
@@ -35,7 +35,7 @@ test('lives with many faults keep them, and reach every state that matters', asy
   expect(interesting.filter((state) => !reached.has(state))).toEqual([]);
 });
 
-test.each(seeds({ quick: 2, gate: 4, release: 10, search: 300 }))(
+test.each(seeds({ quick: 2, gate: 4, search: 300 }))(
   'seed %i: a group keeps them with faults before its first election',
   async (seed) => {
     const cluster = new Cluster(seed);

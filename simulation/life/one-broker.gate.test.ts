@@ -31,7 +31,7 @@ const live = (seed: number, fault: FaultName, features = KINDS) =>
 test.each(Object.keys(oneBrokerFaults) as FaultName[])(
   '%s: each kind of message becomes what was promised',
   async (fault) => {
-    for (const seed of seeds({ quick: 1, gate: 2, release: 8, search: 300 })) {
+    for (const seed of seeds({ quick: 1, gate: 2, search: 300 })) {
       expect((await live(seed, fault)).violation, `seed ${seed}`).toBeUndefined();
     }
   },

@@ -47,11 +47,12 @@ function addGroup(pair: SitePair, site: Site, brokers: number, asStandby: boolea
   }
 }
 
+/** Cuts the brokers that exist by now. */
 function cutLink(pair: SitePair, names: readonly string[] = ['a', NEW, `${NEW}2`]): void {
-  for (const one of names) {
-    for (const other of names) {
-      pair.simulation.network.partition(`east-${one}`, `west-${other}`);
-    }
+  const brokersOf = (site: Site) =>
+    pair.servers.filter(({ name }) => names.some((one) => name === `${site}-${one}`));
+  for (const one of brokersOf('east')) {
+    for (const other of brokersOf('west')) pair.cut(one.name, other.name);
   }
 }
 
@@ -111,6 +112,7 @@ test.each(PLANS.filter((_, at) => at % EVERY === 0))(
     await simulation.run(4000);
     addGroup(pair, former, brokers, false);
     if (when === 'before') addGroup(pair, promoted, brokers, asStandby);
+    cutLink(pair);
     await simulation.run(8000);
     expect(await send(pair, former, 'of-the-former!')).toBe(true);
     expect(await send(pair, promoted, 'too-early!')).toBe(false);
@@ -120,6 +122,7 @@ test.each(PLANS.filter((_, at) => at % EVERY === 0))(
     const absent = pair.servers.find(({ name }) => name === `${promoted}-${down}`);
     absent?.host.pause(9000);
     if (when === 'after') addGroup(pair, promoted, brokers, asStandby);
+    if (isLinked !== true) cutLink(pair);
     await simulation.run(absent ? 20_000 : 8000);
     if (when === 'after' && asStandby) await promote(pair, promoted);
     expect(await send(pair, promoted, 'of-the-promoted!')).toBe(true);

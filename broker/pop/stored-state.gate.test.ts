@@ -117,22 +117,18 @@ test('producers cannot send to the journal', () =>
     expect(code).toBe(16);
   }));
 
-test(
-  'a start reads only the end of the journal, which has all open checkpoints',
-  { timeout: 60_000 },
-  () =>
-    withPop([], async ({ broker, popClient, progress, restart, send, wait }) => {
-      await send('a'.repeat(600));
-      for (let count = 0; count < 600; count++) {
-        await popClient.pop({ maxMsgNums: 1, invisibleTime: 3_600_000 });
-      }
-      await wait(610_000);
-      expect(findLastRecord(broker.store)?.from).toBeGreaterThan(600);
-      await restart();
-      expect(await popClient.pop()).toEqual([]);
-      expect(await progress()).toEqual({ lag: 600, inflight: 600 });
-    }),
-);
+test('a start reads only the end of the journal, which has all open checkpoints', () =>
+  withPop([], async ({ broker, popClient, progress, restart, send, wait }) => {
+    await send('a'.repeat(600));
+    for (let count = 0; count < 600; count++) {
+      await popClient.pop({ maxMsgNums: 1, invisibleTime: 3_600_000 });
+    }
+    await wait(610_000);
+    expect(findLastRecord(broker.store)?.from).toBeGreaterThan(600);
+    await restart();
+    expect(await popClient.pop()).toEqual([]);
+    expect(await progress()).toEqual({ lag: 600, inflight: 600 });
+  }));
 
 test('retention keeps a message until it is acknowledged', { timeout: 60_000 }, () => {
   const hours = Array.from({ length: 24 }, (_, hour) => hour).join(';');
@@ -264,21 +260,17 @@ test('without a writable log a reset is refused, and a deleted topic still start
     expect(await popClient.pop()).toHaveLength(5);
   }));
 
-test(
-  'an order lock outlasts the commit of a pull, but not a day without consumers',
-  { timeout: 60_000 },
-  () =>
-    withPop([], async ({ ask, broker, popClient, send, wait, wallClock }) => {
-      await send('ab');
-      await popClient.pop({ order: true });
-      await ask('UPDATE_CONSUMER_OFFSET', { ...queue, commitOffset: 1 });
-      expect(await popClient.pop({ order: true })).toEqual([]);
-      const { writtenEnd } = broker.store;
-      wallClock.offsetMs += 86_400_000;
-      await wait(610_000);
-      expect(findLastRecord(broker.store)?.neededFrom).toBeGreaterThanOrEqual(writtenEnd);
-    }),
-);
+test('an order lock outlasts the commit of a pull, but not a day without consumers', () =>
+  withPop([], async ({ ask, broker, popClient, send, wait, wallClock }) => {
+    await send('ab');
+    await popClient.pop({ order: true });
+    await ask('UPDATE_CONSUMER_OFFSET', { ...queue, commitOffset: 1 });
+    expect(await popClient.pop({ order: true })).toEqual([]);
+    const { writtenEnd } = broker.store;
+    wallClock.offsetMs += 86_400_000;
+    await wait(610_000);
+    expect(findLastRecord(broker.store)?.neededFrom).toBeGreaterThanOrEqual(writtenEnd);
+  }));
 
 test('an offset that RocketMQ has set back counts more than the journal', () =>
   withPop([], async ({ broker, popClient, restart, runtime, send }) => {

@@ -80,7 +80,7 @@ const step = fc.tuple(
   fc.oneof(fc.integer({ min: 1, max: 32 }), fc.constant(32)),
 );
 
-test('pops, acknowledgements, changes and restarts follow the model', { timeout: 120_000 }, () =>
+test('pops, acknowledgements, changes and restarts follow the model', () =>
   fc.assert(
     fc.property(fc.array(step, { minLength: 15, maxLength: 30 }), (steps) =>
       withPop([], async (world) => {
@@ -90,5 +90,4 @@ test('pops, acknowledgements, changes and restarts follow the model', { timeout:
       }),
     ),
     { numRuns: byLevel({ quick: 4, gate: 10, search: 100 }) },
-  ),
-);
+  ));

@@ -130,7 +130,7 @@ test('a start reads only the end of the journal, which has all open checkpoints'
     expect(await progress()).toEqual({ lag: 600, inflight: 600 });
   }));
 
-test('retention keeps a message until it is acknowledged', { timeout: 60_000 }, () => {
+test('retention keeps a message until it is acknowledged', () => {
   const hours = Array.from({ length: 24 }, (_, hour) => hour).join(';');
   return withPop(
     ['fileReservedTime=0', `deleteWhen=${hours}`, 'mappedFileSizeCommitLog=65536'],

@@ -57,7 +57,7 @@ test('no level switches an upper bound off', () => {
 });
 
 test('no simulation has a time limit of its own, because it gets only idle processor time', () => {
-  const ownLimit = /^(?:\}, [\w]+\);|  (?:\d[\d_]{4,}|\w*TIMEOUT\w*|\{ timeout: \w+ \}),)$/m;
+  const ownLimit = /^(?:\}, \w+\);|  (?:\d[\d_]{4,}|\w*TIMEOUT\w*),)$|\{ timeout: \w+ \},/m;
   const simulations = (listed.at(-1) ?? []).filter(({ project }) => project === 'simulation');
   const own = new Set(simulations.map(({ path }) => path));
   const files = tree.filter(({ path, text }) => own.has(path) && ownLimit.test(text));

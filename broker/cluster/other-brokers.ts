@@ -1,6 +1,7 @@
 /**
  * Sends requests to other brokers, for example about their parts of a static topic. A broker's address
- * comes from the name servers, and is looked up again if the broker does not answer.
+ * comes from the newest route that names it. It is looked up again if the broker does not answer, or
+ * is no master any more.
  */
 import {
   brokerMemberGroupAnswer,
@@ -21,6 +22,10 @@ import type { NameServerList } from './name-server-list.ts';
 
 /** RocketMQ's default for `forwardTimeout`. */
 const ANSWER_MS = 3000;
+const NOT_MASTER: readonly number[] = [
+  responseCodes.SERVICE_NOT_AVAILABLE,
+  responseCodes.SLAVE_NOT_AVAILABLE,
+];
 
 export class OtherBrokers {
   readonly #runtime: Runtime;
@@ -44,7 +49,7 @@ export class OtherBrokers {
       const address = this.#known.get(brokerName) ?? (await this.#find(brokerName, topic));
       return await client.request(address, row, { timeoutMs: ANSWER_MS, ...request });
     } catch (error) {
-      if (error instanceof NetworkError || isStandbyRefusal(error)) this.#known.delete(brokerName);
+      if (isWrongAddress(error)) this.#known.delete(brokerName);
       if (!(error instanceof RemoteRefusal)) throw error;
       throw new Failure(error.failure ?? 'InternalError', `Broker ${brokerName}: ${error.remark}`);
     }
@@ -100,16 +105,10 @@ export class OtherBrokers {
   }
 
   async #find(brokerName: string, topic: string): Promise<string> {
-    const address = await this.#firstIn(topic, ({ brokerDatas }) => {
-      const addresses = brokerDatas.find((data) => data.brokerName === brokerName)?.brokerAddrs;
-      return addresses?.get(MASTER_ID) ?? addresses?.values().next().value;
-    });
-    if (address === undefined) {
-      const reason = `no name server knows it as a broker of topic ${topic}`;
-      throw new NetworkError('UnknownHost', `Cannot ask broker ${brokerName}: ${reason}`);
-    }
-    this.#known.set(brokerName, address);
-    return address;
+    const address = await this.#firstIn(topic, (route) => addressesIn(route).get(brokerName));
+    if (address !== undefined) return address;
+    const reason = `no name server knows it as a broker of topic ${topic}`;
+    throw new NetworkError('UnknownHost', `Cannot ask broker ${brokerName}: ${reason}`);
   }
 
   #firstIn<T>(topic: string, find: (route: TopicRouteData) => T | undefined) {
@@ -122,11 +121,28 @@ export class OtherBrokers {
     return this.#nameServers.addresses.map(async (nameServer): Promise<T> => {
       const request = { header: { topic }, timeoutMs: ANSWER_MS };
       const { body } = await client.request(nameServer, row, request);
-      const found = find(topicRouteData.decode(body));
+      const route = topicRouteData.decode(body);
+      for (const [brokerName, address] of addressesIn(route)) this.#known.set(brokerName, address);
+      const found = find(route);
       if (found !== undefined) return found;
       throw new NetworkError('UnknownHost', 'it is in no route');
     });
   }
+}
+
+/** By broker group: its master, or else any of its brokers. */
+function addressesIn({ brokerDatas }: TopicRouteData): Map<string, string> {
+  const addresses = new Map<string, string>();
+  for (const { brokerName, brokerAddrs } of brokerDatas) {
+    const address = brokerAddrs.get(MASTER_ID) ?? brokerAddrs.values().next().value;
+    if (address !== undefined) addresses.set(brokerName, address);
+  }
+  return addresses;
+}
+
+function isWrongAddress(error: unknown): boolean {
+  if (error instanceof NetworkError || isStandbyRefusal(error)) return true;
+  return error instanceof RemoteRefusal && NOT_MASTER.includes(error.code);
 }
 
 function isDenial(error: unknown): boolean {

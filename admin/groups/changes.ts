@@ -105,25 +105,25 @@ export async function previewGroupDeletion(
   };
 }
 
+/** The group goes last, so that a deletion that has failed half-way can be repeated. */
 export async function applyGroupDeletion(
   { admin, direct }: Connection,
   { group, cluster, masters, keepsOffsets, topics }: GroupDeletionPreview,
 ): Promise<void> {
   const addresses = masters.map(({ address }) => address);
-  for (const address of addresses) {
-    await direct.deleteGroup(address, group, { keepOffsets: keepsOffsets });
-  }
-  if (topics.length === 0) return;
-  const existing = await admin.topics();
+  const existing = topics.length === 0 ? [] : await admin.topics();
   for (const topic of topics.filter((one) => existing.includes(one))) {
     await admin.deleteTopic(topic, cluster, addresses).catch((error: unknown) => {
-      // With access rules, a broker deletes a group's POP retry topics along with the group. It denies
-      // our later request to delete such a topic. Ignore that denial.
-      const isGone = topic.startsWith(popRetryTopicV1(group, ''));
+      // Access rules may deny a POP retry topic with the older name, which fits several groups. Brokers
+      // then delete it along with the group.
+      const goesWithGroup = topic.startsWith(popRetryTopicV1(group, ''));
       const isForbidden =
         error instanceof RemoteRefusal && error.code === responseCodes.NO_PERMISSION;
-      if (!isGone || !isForbidden) throw error;
+      if (!goesWithGroup || !isForbidden) throw error;
     });
+  }
+  for (const address of addresses) {
+    await direct.deleteGroup(address, group, { keepOffsets: keepsOffsets });
   }
 }
 

@@ -4,6 +4,7 @@
  */
 import {
   Failure,
+  isRetryTopic,
   MASTER_ID,
   PERMISSION,
   requireGroupName,
@@ -167,7 +168,8 @@ export class Admin implements AsyncDisposable {
     cluster?: string,
     masters?: readonly string[],
   ): Promise<string[]> {
-    requireTopicName(topic);
+    // Only brokers create the retry topics of POP, which have a "+".
+    requireTopicName(isRetryTopic(topic) ? topic.replace('+', '_') : topic);
     const addresses = masters ? [...masters] : await this.#masters(cluster);
     await this.#inTurn(addresses, (broker) => deleteTopic(broker, topic));
     await this.#deleteRoute(topic, cluster);

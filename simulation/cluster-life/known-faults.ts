@@ -123,6 +123,14 @@ const table = {
       messages.every((it) => it.send.dueMs !== undefined || it.acknowledged?.isPending),
   },
 
+  'a group that is made again gets the waiting retries of the deleted one': {
+    seed: 109,
+    rules: ['too old'],
+    explains: forEachMessage(({ deliveries }, { first }) =>
+      deliveries.some((it) => it.hasFailed && it.group === first.group && it.atMs < first.atMs),
+    ),
+  },
+
   'the name server of a standby hides a broker group of the primary': {
     seed: 1388,
     rules: ['late', 'disordered'],
@@ -180,7 +188,7 @@ const table = {
   },
 
   'the Node producer stores a message twice if its answer is lost': {
-    seed: 19,
+    seed: 113,
     rules: ['twice'],
     explains: ({ messages }, history) =>
       isSentBy(messages, 'node') && messages.every((it) => isSentInDisturbance(history, it)),
@@ -230,11 +238,13 @@ function placeOf({ acknowledged, deliveries }: Message) {
   return acknowledged?.place ?? deliveries.find(({ place }) => place !== undefined)?.place;
 }
 
-/** Messages in removed queues have no known place. */
+/** Copies count too. Messages in removed queues have no known place. */
 function areInTwoQueues(messages: readonly Message[]): boolean {
-  const [one, other] = messages.map(placeOf);
-  if (one === undefined || other === undefined) return true;
-  return one.brokerGroup !== other.brokerGroup || one.queueId !== other.queueId;
+  if (messages.some((it) => placeOf(it) === undefined)) return true;
+  const queues = messages
+    .flatMap(({ acknowledged, deliveries }) => [acknowledged, ...deliveries])
+    .flatMap((event) => (event?.place ? `${event.place.brokerGroup}/${event.place.queueId}` : []));
+  return new Set(queues).size > 1;
 }
 
 /** Whether the group had got any message from the broker group of this one. */

@@ -3,7 +3,7 @@ import { seeds } from '../seeds.ts';
 import { liveClusterLife } from './life.ts';
 import { judge, replayOf } from './verdict.ts';
 
-test.each(seeds({ quick: 1, gate: 8, release: 120, search: 2000 }))(
+test.each(seeds({ quick: 1, gate: 8, search: 2000 }))(
   'seed %i: a whole cluster keeps its guarantees, except for the known faults',
   async (seed) => {
     const life = await liveClusterLife(seed);

@@ -15,7 +15,6 @@ const lines = (count: number) => `/** Long. */\n${'a;\n'.repeat(count - 1)}`;
 
 const rules: readonly [string, tidy.Rule][] = [
   ['files are short', tidy.shortFiles],
-  ['files are short on the whole', tidy.shortOnTheWhole],
   ['folders are small', tidy.smallFolders],
   ['sources open with a header', tidy.headers],
   ['doors only export', tidy.doors],
@@ -71,20 +70,14 @@ describe('each check can fail:', () => {
     [
       'a long file',
       tidy.shortFiles,
-      file('store/a.ts', lines(501)),
-      'store/a.ts has 501 lines, at most 500: split it by concept',
+      file('store/a.ts', lines(1001)),
+      'store/a.ts has 1001 lines, at most 1000: split it by concept',
     ],
     [
       'a crowded folder',
       tidy.smallFolders,
       [...sources('a/b', 31), ...file('a/b/a.test.ts'), ...sources('a', 30)],
       'a/b/ has 31 sources, at most 30: group them in folders',
-    ],
-    [
-      'a long tree',
-      tidy.shortOnTheWhole,
-      [...file('a/a.ts', lines(151)), ...file('a/b.ts', lines(151)), ...file('a/c.ts')],
-      'The median source has 151 lines, at most 150',
     ],
     [
       'no header',

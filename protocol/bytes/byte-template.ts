@@ -99,7 +99,6 @@ export class ByteTemplate {
 }
 
 /** The index of the first differing double from `first` on, or `count`. Keep calls out of the loop. */
-// oxlint-disable-next-line eslint/max-params -- takes half as long as a method that reads its fields
 function sameUpTo(
   pairs: Float64Array,
   view: DataView,

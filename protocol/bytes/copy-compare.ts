@@ -8,7 +8,6 @@ const WORD_BYTES = 4;
 const DOUBLE_BYTES = 8;
 
 /** Returns the position after the copy. */
-// oxlint-disable-next-line eslint/max-params -- the shape of memcpy; an object would be allocated
 export function copyShort(
   from: DataView,
   start: number,
@@ -30,7 +29,6 @@ export function copyShort(
   return at + bytes;
 }
 
-// oxlint-disable-next-line eslint/max-params -- as above
 export function areSame(
   one: DataView,
   start: number,

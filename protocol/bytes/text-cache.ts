@@ -15,7 +15,6 @@ export class TextCache {
    * Decodes `buffer[start, end)`. `view` must cover the same buffer. `hint` selects the cache slot:
    * pass the same number for texts that are likely to be equal.
    */
-  // oxlint-disable-next-line eslint/max-params -- a span; an object would be allocated
   read(hint: number, buffer: Buffer, view: DataView, start: number, end: number): string {
     const length = end - start;
     if (length > BYTES_MAX) return buffer.toString('utf8', start, end);

@@ -37,7 +37,6 @@ export function isShortEscape(byte: number): boolean {
  * the position after the result, which is never longer than the source. A lone surrogate becomes
  * U+FFFD, as when a JavaScript string is encoded.
  */
-// oxlint-disable-next-line eslint/max-params -- two spans; an object per message is what to avoid
 export function copyUnescaped(
   target: Buffer,
   at: number,

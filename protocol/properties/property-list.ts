@@ -287,7 +287,6 @@ export class PropertyList implements PropertyLookup {
 }
 
 /** The first position `i` in [from, end) at which `own[i]` and `other[i + shift]` differ, or `end`. */
-// oxlint-disable-next-line eslint/max-params -- two spans; an object would be allocated
 function findDifference(
   own: DataView,
   from: number,

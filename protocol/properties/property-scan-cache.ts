@@ -39,7 +39,6 @@ export class EscapedScanCache {
   readonly facts: ScannedProperties = new ScannedProperties();
 
   /** Copies [start, end) if it matches the remembered properties; returns false if it does not. */
-  // oxlint-disable-next-line eslint/max-params -- two spans; an object per message is what to avoid
   copy(
     { buffer, view: into }: ViewedBuffer,
     at: number,
@@ -70,7 +69,6 @@ export class EscapedScanCache {
    * Call this after the properties in [start, end) were copied to `at` and parsed into `facts`.
    * Remembers the properties if that is likely to save time.
    */
-  // oxlint-disable-next-line eslint/max-params -- as above
   remember(
     facts: ScannedProperties,
     at: number,
@@ -167,7 +165,6 @@ export class PlainScanCache {
   #start = 0;
 
   /** Sets `facts` if [start, end) matches the remembered properties; returns false if it does not. */
-  // oxlint-disable-next-line eslint/max-params -- a span; an object per message is what to avoid
   match(
     facts: ScannedProperties,
     view: DataView,
@@ -181,7 +178,6 @@ export class PlainScanCache {
   }
 
   /** Call this after [start, end) was parsed into `facts`. Remembers the result if that saves time. */
-  // oxlint-disable-next-line eslint/max-params -- as above
   remember(
     facts: ScannedProperties,
     view: DataView,

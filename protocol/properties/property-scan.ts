@@ -75,7 +75,6 @@ export class PropertyScan extends ScannedProperties {
    * separators may be escaped, which is how clients write them. Returns the end position in `target`,
    * or -1 if there are other escapes. In that case, call the two functions one after the other.
    */
-  // oxlint-disable-next-line eslint/max-params -- two spans; an object per message is what to avoid
   copyUnescaped(
     target: ViewedBuffer,
     at: number,
@@ -95,7 +94,7 @@ export class PropertyScan extends ScannedProperties {
     return copiedEnd;
   }
 
-  // oxlint-disable-next-line eslint/max-params, eslint/complexity -- one loop, two spans
+  // oxlint-disable-next-line eslint/complexity -- one loop, two spans
   #copyEach(
     { buffer: target, view: into }: ViewedBuffer,
     at: number,
@@ -135,7 +134,6 @@ export class PropertyScan extends ScannedProperties {
     return to;
   }
 
-  // oxlint-disable-next-line eslint/max-params -- as above
   #noteItem(
     buffer: Buffer,
     start: number,

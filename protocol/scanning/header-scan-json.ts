@@ -191,7 +191,6 @@ function int32(b: Buffer, p: number): number {
   );
 }
 
-// oxlint-disable-next-line eslint/max-params -- positions are passed on, not kept
 function memberEnd(scan: JsonHeader, b: Buffer, member: number, p: number, end: number): number {
   if (member === EXT_FIELDS) return b[p] === OPEN ? fieldsEnd(scan, b, p, end) : UNSUPPORTED;
   if (b[p] === QUOTE) {

@@ -186,7 +186,6 @@ export class ScannedSignature {
  * Like `copyUnescaped`, but word by word. Returns -1 at an escape that is not a property separator.
  * Reads and writes up to three bytes past the end.
  */
-// oxlint-disable-next-line eslint/max-params -- two spans; an object per message is what to avoid
 function copyProperties(
   from: DataView,
   start: number,

@@ -51,7 +51,6 @@ const START = new Piece(
 
 const views = new ViewCache();
 
-// oxlint-disable-next-line eslint/max-params -- an object would be made for each message
 export function writeSend(
   outbox: Pick<ClientConnection, 'reserve' | 'output' | 'outputEnd' | 'lend' | 'credentials'>,
   { topic, sysFlag, bornMs, properties, body }: OutgoingMessage,

@@ -268,7 +268,6 @@ function copyBody({ body, bodyStart, bodyEnd }: Append, into: Buffer, at: number
   return fullCrc(view, 0, view.length);
 }
 
-// oxlint-disable-next-line eslint/max-params -- the shape of memcpy; an object would be allocated
 function copy(from: Buffer, start: number, end: number, into: Buffer, at: number): void {
   if (end - start > LOOP_COPY_BYTES) {
     if (end - start === from.length) into.set(from, at);

@@ -112,7 +112,6 @@ function isIntact(read: QueueRead, { buffers }: ZeroCopyBytes, repair: RecordChe
 }
 
 /** Whether `view[from, end)`, read from the log at `logOffset`, has messages selected by `read`. */
-// oxlint-disable-next-line eslint/max-params -- positions are passed on, not kept
 function areRecords(
   { queueId, firstOffset, nextOffset }: QueueRead,
   view: DataView,

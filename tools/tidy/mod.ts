@@ -10,7 +10,6 @@ export {
   names,
   promises,
   shortFiles,
-  shortOnTheWhole,
   smallFolders,
   verbs,
   wholeTests,

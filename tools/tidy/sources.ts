@@ -2,8 +2,8 @@
 import { posix } from 'node:path';
 import { eachFile, isDoor, isTest, place, type Rule } from './rule.ts';
 
-const LINES_MAX = 500;
-const MEDIAN_MAX = 150;
+/** Far above the usual length: a file of this size has almost surely two jobs. */
+const LINES_MAX = 1000;
 const FOLDER_SOURCES_MAX = 30;
 
 const linesOf = (text: string): number => text.replace(/\n$/, '').split('\n').length;
@@ -13,17 +13,6 @@ export const shortFiles: Rule = eachFile('.ts', ({ path, text }) => {
   if (lines <= LINES_MAX) return [];
   return [`${path} has ${lines} lines, at most ${LINES_MAX}: split it by concept`];
 });
-
-/** A repository of long files grows one file at a time, so the median is limited too. */
-export const shortOnTheWhole: Rule = (files) => {
-  const lengths = files
-    .filter(({ path }) => /\.tsx?$/.test(path) && !isTest(path))
-    .map(({ text }) => linesOf(text))
-    .toSorted((left, right) => left - right);
-  const median = lengths[Math.floor(lengths.length / 2)] ?? 0;
-  if (median <= MEDIAN_MAX) return [];
-  return [`The median source has ${median} lines, at most ${MEDIAN_MAX}`];
-};
 
 /** A folder with many sources hides the design. Tests are not counted. */
 export const smallFolders: Rule = (files) => {

@@ -40,6 +40,7 @@ export { type LogOffset, type QueueOffset, queueOffset } from './log/offsets.ts'
 export { hasQueueOffset, TOPIC_BYTES_MAX } from './log/record-layout.ts';
 export type { Terms } from './log/terms.ts';
 export { MessageStore, STAGED_BYTES_MAX, type StoreFacts } from './message-store.ts';
+export { readMarkerFiles, removeMarkerFiles } from './migrations/marker-files.ts';
 export { findLogFileBytes, findMismatches } from './mismatches.ts';
 export type { StoreObserver } from './observers.ts';
 export type { StoreRuntime } from './opening.ts';

@@ -72,6 +72,16 @@ test.each([undefined, ...LACKS])('a damaged state keeps the rank of a log with l
   expect([logState, rank]).toEqual(['mayLackTail', before.rank]);
 });
 
+test('a damaged state keeps the rank of a log that has left its group', () => {
+  const one = machine();
+  const before = one.start();
+  before.epochs.begin(3, 0);
+  before.save({ exit: { epoch: 3, offset: 40 }, lone: { lastEpoch: 3, epoch: 1, end: 30 } });
+  one.leave({ replica: '' });
+  const { formerRank, rank } = one.start();
+  expect([rank.end, formerRank?.end]).toEqual([41, 30]);
+});
+
 test('a power cut after a change that is not synced keeps all others', () => {
   for (let seed = 1; seed <= 20; seed++) {
     const one = machine(seed);
@@ -85,26 +95,27 @@ test('a power cut after a change that is not synced keeps all others', () => {
 test('a full disk takes a change', () => {
   const one = machine();
   const state = one.start();
+  state.save({ lack: 'lost' });
   one.host.diskFaults.full = true;
   state.save({ lack: 'tables' });
-  expect([one.start().saved.lack, one.marker('boot')]).toEqual(['tables', '']);
+  expect([one.start().saved.lack, one.marker('rank')]).toEqual(['tables', '']);
 });
 
-test('the markers of an earlier version are read once, and only warnings for it stay', () => {
+test('the markers of an earlier version are read once, and then emptied', () => {
   const one = machine();
   one.start().epochs.begin(3, 0);
-  const warnings = {
+  const markers = {
     boot: 'tables',
     exit: '{"epoch":3,"offset":40}',
     lone: '{"lastEpoch":3,"epoch":-1,"end":30}',
+    loss: 'a-1 50 60',
+    origin: 'sync 70',
+    acknowledged: '80'.padStart(20, '0'),
   };
-  const others = { loss: 'a-1 50 60', origin: 'sync 70', acknowledged: '80'.padStart(20, '0') };
-  const names = Object.keys({ ...warnings, ...others });
-  one.leave({ ...warnings, ...others });
+  one.leave(markers);
   one.start();
-  expect(names.map((name) => one.marker(name))).toEqual([...Object.values(warnings), '', '', '']);
-  const state = one.start();
-  expect(state.saved).toMatchObject({
+  expect(Object.keys(markers).map(one.marker).join('')).toBe('');
+  expect(one.start().saved).toMatchObject({
     lack: 'tables',
     exit: { epoch: 3, offset: 40 },
     lone: { lastEpoch: 3, epoch: -1, end: 30 },
@@ -113,11 +124,9 @@ test('the markers of an earlier version are read once, and only warnings for it 
     promotedAt: 70,
     acknowledgedEnd: 80,
   });
-  state.save({ lack: undefined, exit: undefined, lone: undefined });
-  expect(names.map((name) => one.marker(name)).join('')).toBe('');
 });
 
-test('what an earlier version has noted after a rollback wins at the next upgrade', () => {
+test('the markers of an earlier version override the state file', () => {
   const one = machine();
   one.start().save({ stoppedAt: 1000, origin: 'sync', promotedAt: 5, acknowledgedEnd: 9 });
   one.leave({ boot: 'lost', origin: 'async' });
@@ -127,15 +136,12 @@ test('what an earlier version has noted after a rollback wins at the next upgrad
   expect(one.start('kill').logState).toBe('restarted');
 });
 
-test('an earlier version learns that a stop has synced the log, but only until the next start', () => {
+test('a stop that has synced the log counts only until the next start, also on a full disk', () => {
   const one = machine();
   one.start().note({ stoppedAt: 1000 });
-  expect(one.marker('boot')).toBe('synced 1000');
+  one.leave({ boot: 'synced 1000' });
   one.host.diskFaults.full = true;
   // A stop with unconfirmed records looks like a crash.
   expect(one.start('crash').logState).toBe('restarted');
-  expect(one.marker('boot')).toBe('');
-  one.host.diskFaults.full = false;
-  one.start('crash').note({ stoppedAt: 1000 });
-  expect(one.marker('boot')).toBe('lost');
+  expect(one.start('crash').saved.lack).toBe('lost');
 });

@@ -4,14 +4,14 @@
  * one after the other. So a change works on a full disk, a torn write leaves one whole copy, and damage
  * never brings back an old state.
  *
- * Earlier Gantry versions use a marker file for each fact. A non-empty marker overrides this file,
- * because it is never older. Three markers are still written, to tell an earlier version how far it can
- * trust the log.
+ * The file `gantry-rank` repeats, in the same form, the facts that change a log's rank in an election.
+ * It is read only if `gantry-replica` is lost or damaged, and is empty or absent without such facts.
  */
 
 import type { MissedLog } from '../../../protocol/bodies/mod.ts';
 import { crc32 } from '../../../protocol/mod.ts';
 import { type Disk, type Log, readText, replaceFile } from '../../../runtime/mod.ts';
+import { readMarkerFiles, removeMarkerFiles } from '../../../store/mod.ts';
 import { findDiskError, withFile } from './reserve-file.ts';
 
 const COPY_BYTES = 4096;
@@ -61,43 +61,17 @@ export interface Saved {
 
 const WORST: Saved = { origin: 'sync', acknowledgedEnd: Number.MAX_SAFE_INTEGER };
 
-type Reader = (words: readonly string[], numbers: readonly number[]) => Saved | false;
-
-/** A parser for each marker file `gantry-NAME`. Later entries override earlier ones. */
-const MARKERS: Readonly<Record<string, Reader>> = {
-  loss: ([bootId, end, time]) => ({
-    bootId,
-    ...(time !== undefined && { loss: { logEnd: Number(end), wallMs: Number(time) } }),
-  }),
-  boot: ([word], [stoppedAt]) => {
-    const lack = LACKS.find((one) => one === word);
-    const isBootId = lack === undefined && word !== 'synced';
-    return isBootId ? { lack, stoppedAt: undefined, bootId: word } : { lack, stoppedAt };
-  },
-  exit: (_, [epoch = 0, offset]) => offset !== undefined && { exit: { epoch, offset } },
-  lone: (_, [lastEpoch = 0, epoch = 0, end]) =>
-    end !== undefined && { lone: { lastEpoch, epoch, end } },
-  origin: ([word], [promotedAt]) => ({
-    origin: word === 'sync' ? 'sync' : 'async',
-    promotedAt,
-    acknowledgedEnd: undefined,
-  }),
-  acknowledged: (_, [acknowledgedEnd]) => ({ acknowledgedEnd }),
-};
-
 /** The state is empty for a new store, and for a store from a backup or from RocketMQ. */
 export function loadState(disk: Disk, folder: string, log: Log): Saved {
   const saved = readSaved(disk, folder);
-  const all = { ...saved };
-  for (const [name, read] of Object.entries(MARKERS)) {
-    const text = readText(disk, `${folder}/gantry-${name}`);
-    const numbers = text.match(/-?\d+/g)?.map(Number) ?? [];
-    if (text !== '') Object.assign(all, read(text.split(' '), numbers));
-  }
-  if (saved !== undefined) return all;
+  const state = {
+    ...(saved ?? readCopy(disk, `${folder}/gantry-rank`, 0)),
+    ...readMarkerFiles(disk, folder),
+  };
+  if (saved !== undefined || !disk.exists(`${folder}/gantry-replica`)) return state;
   log.warn('gantry-replica is damaged: this log counts as incomplete');
-  // Assume missing tables only if a marker says so: a log without tables may lose to a shorter log.
-  return { ...all, ...WORST, lack: all.lack === 'tables' ? 'tables' : 'restored' };
+  // Assume missing tables only if that is known: a log without tables may lose to a shorter log.
+  return { ...state, ...WORST, lack: state.lack === 'tables' ? 'tables' : 'restored' };
 }
 
 /** For the start of a broker, which needs the size before it opens the store. */
@@ -107,9 +81,9 @@ export function readGroupSize(disk: Disk, folder: string): number | undefined {
 
 /** If `isDurable` is false, a power cut may undo the save. Throws `DiskError`. */
 export function saveState(disk: Disk, folder: string, saved: Saved, isDurable = true): void {
-  const [path, json] = [`${folder}/gantry-replica`, JSON.stringify(saved)];
+  const path = `${folder}/gantry-replica`;
   const copy = Buffer.alloc(COPY_BYTES, ' ');
-  copy.write(`${sumOf(json)} ${json}\n`);
+  copy.write(format(saved));
   if (disk.exists(path)) {
     withFile(disk, path, (file) => {
       for (const place of isDurable ? [0, 1] : [0]) {
@@ -118,41 +92,40 @@ export function saveState(disk: Disk, folder: string, saved: Saved, isDurable = 
       }
     });
   } else replaceFile(disk, path, Buffer.concat([copy, copy]));
-  if (isDurable) saveMarkers(disk, folder, saved);
+  if (!isDurable) return;
+  saveRank(disk, `${folder}/gantry-rank`, saved);
+  removeMarkerFiles(disk, folder);
 }
 
-function saveMarkers(disk: Disk, folder: string, { exit, lack, lone, stoppedAt }: Saved): void {
-  const texts: Record<string, string | undefined> = {
-    boot: lack ?? (stoppedAt === undefined ? undefined : `synced ${stoppedAt}`),
-    exit: JSON.stringify(exit, ['epoch', 'offset']),
-    lone: JSON.stringify(lone, ['lastEpoch', 'epoch', 'end']),
-  };
-  for (const name of Object.keys(MARKERS)) {
-    const [path, text = ''] = [`${folder}/gantry-${name}`, texts[name]];
-    if (readText(disk, path) === text) continue;
-    if (text !== '' && findDiskError(() => replaceFile(disk, path, text)) === undefined) continue;
-    if (!disk.exists(path)) continue;
-    // Empty the marker file, which works even on a full disk. Remove the file only if this version
-    // never writes it. A removal is asynchronous, and could otherwise delete a newly written marker.
-    withFile(disk, path, (file) => {
-      file.resize(0);
-      file.syncNow();
-    });
-    if (!(name in texts)) disk.remove(path).catch(() => undefined);
-  }
+function saveRank(disk: Disk, path: string, { exit, lack, lone }: Saved): void {
+  const text = exit || lack || lone ? format({ exit, lack, lone }) : '';
+  if (readText(disk, path) === text) return;
+  const failure = findDiskError(() => replaceFile(disk, path, text));
+  if (failure === undefined || !disk.exists(path)) return;
+  // Leave no outdated facts. Emptying a file works even on a full disk.
+  withFile(disk, path, (file) => {
+    file.resize(0);
+    file.syncNow();
+  });
 }
 
-/** Undefined if both copies are damaged. */
+/** Undefined if the file is missing, or if both copies are damaged. */
 function readSaved(disk: Disk, folder: string): Saved | undefined {
   const path = `${folder}/gantry-replica`;
-  return disk.exists(path) ? (readCopy(disk, path, 0) ?? readCopy(disk, path, 1)) : {};
+  return readCopy(disk, path, 0) ?? readCopy(disk, path, 1);
 }
 
 function readCopy(disk: Disk, path: string, place: number): Saved | undefined {
+  if (!disk.exists(path)) return undefined;
   const copy = Buffer.alloc(COPY_BYTES);
   withFile(disk, path, (file) => findDiskError(() => file.read(copy, place * COPY_BYTES)));
   const [, sum, json = ''] = /^(\d+) (\{.*\})/.exec(copy.toString()) ?? [];
   return Number(sum) === sumOf(json) ? (JSON.parse(json) as Saved) : undefined;
+}
+
+function format(saved: Saved): string {
+  const json = JSON.stringify(saved);
+  return `${sumOf(json)} ${json}\n`;
 }
 
 function sumOf(json: string): number {

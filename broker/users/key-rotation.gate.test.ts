@@ -1,7 +1,6 @@
 /** Stored passwords, while the brokers of a cluster have different key files. */
 
 import { expect, test } from 'vitest';
-import { storedUser, userChanges } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, type Credentials, roleCredentials } from '../../protocol/mod.ts';
 import { replaceFile } from '../../runtime/mod.ts';
 import { STORE } from '../../simulation/clusters/servers.ts';
@@ -12,9 +11,6 @@ import type { ClosedCluster } from '../../test/fakes/closed-cluster.ts';
 import { withClosedCluster } from '../../test/fakes/closed-cluster.ts';
 import { metricsPageOf } from '../../test/fakes/metrics-page.ts';
 import { ENCRYPTING, filesWith, idOf, KEY_PATH, keyLine } from '../../test/stores/keys.ts';
-import type { BrokerConfig } from '../config.ts';
-import { decrypt, keyOf } from './encryption.ts';
-import { merge } from './versions.ts';
 
 const [ONE, TWO] = [keyLine(1), keyLine(2)];
 const FILE = `${STORE}/config/gantry-users.json`;
@@ -253,27 +249,4 @@ test('a group without a key file gets the passwords when the others stop encrypt
     });
     await it.sleep(7000);
     expect(await admits(it, shop, others[1])).toBe(true);
-  }));
-
-test('an encrypting group enables no user on an older broker, which may have the encrypted text', () =>
-  run(ONE, async (it, mount) => {
-    const { shop } = JSON.parse(it.masterHost.readFile(FILE).toString()).users;
-    const onDisk = { deleted: 0, user: storedUser.decode(Buffer.from(JSON.stringify(shop))) };
-    await it.users.updateUser(it.master, 'shop', { userStatus: 'enable' });
-    const broker = roleCredentials(SERVERS, 'broker');
-    const config = {
-      accessLogOnly: false,
-      authorizationEnabled: true,
-      brokerClusterName: 'DefaultCluster',
-    };
-    const key = keyOf(broker.secretKey, config as BrokerConfig, 'n');
-    const statusOnOlderBroker = async () => {
-      const fields = { askedBy: 'old', clusterName: 'DefaultCluster', nonce: 'n', position: '0' };
-      const { body } = await it.call(broker, { code: brokerRequests.COPY_USERS.code, fields });
-      const { states } = userChanges.decode(decrypt(key, body) as Buffer);
-      return merge(onDisk, states.get('shop') ?? onDisk).user?.userStatus;
-    };
-    expect(await statusOnOlderBroker()).toBe('!enable');
-    await mount(it.brokerHosts, 'none', ONE);
-    expect(await statusOnOlderBroker()).toBe('enable');
   }));

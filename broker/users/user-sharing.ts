@@ -26,9 +26,8 @@ import {
 import { decrypt, encrypt, keyOf } from './encryption.ts';
 import { KnownGroups } from './known-groups.ts';
 import { takeOlderUsers } from './older-users.ts';
-import { isEncrypted } from './stored-passwords.ts';
 import type { Users } from './users.ts';
-import { isOlder, isSameUser, merge, withoutEnabling } from './versions.ts';
+import { isOlder, isSameUser, merge } from './versions.ts';
 
 const PERIOD_MS = 2000;
 const ANSWER_MS = 3000;
@@ -138,12 +137,6 @@ export class UserSharing {
       keyId: path === '' ? users.keyIds.find((id) => id !== NO_KEY) : current?.id,
       process,
     };
-    // Never enable a user on an older broker, which might accept the encrypted text as the password.
-    if (asked.knowsKeys !== true && this.keyIds.length > 0) {
-      changes.states = new Map(
-        Array.from(changes.states, ([name, state]) => [name, withoutEnabling(state)]),
-      );
-    }
     return encrypt(key, userChanges.encode(changes, 'standard'), runtime.random);
   }
 
@@ -263,16 +256,14 @@ export class UserSharing {
 
   #storable(group: string, { states }: UserChanges): [string, UserState][] {
     const { runtime, users } = this.#parts;
-    // Skip users that are still encrypted. Only an older broker sends them in that form.
-    const plain = [...states].filter(([, { user }]) => !(user && isEncrypted(user)));
     const reason = this.findKeyRefusal();
-    if (reason === undefined || plain.length === 0) return plain;
+    if (reason === undefined || states.size === 0) return [...states];
     runtime.log.error('Takes the users of a broker group without their passwords', {
       group,
       reason,
     });
     this.#hasDroppedPasswords = true;
-    return plain.map(([name, state]) => [name, users.passwords.withholdAll(state)]);
+    return Array.from(states, ([name, state]) => [name, users.passwords.withholdAll(state)]);
   }
 
   #takeOlderUsers(): void {

@@ -19,7 +19,7 @@ type Parts = Map<string, unknown>;
 const CREATED = 'created';
 /** The version of a value from `initAuthenticationUser`. It never replaces a stored value. */
 const INITIAL = 0;
-/** Settings that older brokers drop, keeping only the version. So in a tie, a set value wins. */
+/** Users that 0.2 has stored have the versions of these, but no values. So in a tie, a set value wins. */
 const NEWER_SETTINGS = ['certificateSubject', 'isTenantAdmin', 'tenant', 'tokenSubject'] as const;
 const SETTINGS = [
   'otherPassword',
@@ -92,14 +92,6 @@ function winsTie(part: string, offered: Parts, own: Parts): boolean {
   const lead = Number(offered.get(part) !== undefined) - Number(own.get(part) !== undefined);
   if (lead !== 0 && NEWER_SETTINGS.some((name) => name === part)) return lead > 0;
   return textOf(offered, part) < textOf(own, part);
-}
-
-/** Changes `state` so that merging it can create an enabled user, but not enable an existing one. */
-export function withoutEnabling(state: UserState): UserState {
-  const { user } = state;
-  if (user?.userStatus !== 'enable' || user.versions?.has('userStatus') !== true) return state;
-  const versions = new Map(user.versions).set('userStatus', createdOf(user));
-  return { ...state, user: { ...user, versions } };
 }
 
 export function partNames(user: Parameters<typeof partsOf>[0]): string[] {

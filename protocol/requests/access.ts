@@ -164,7 +164,7 @@ export const accessRequests = {
       clusterName: text,
       /** The value from the last answer. If it is still current, the answer omits the broker groups. */
       groupsVersion: optional(long),
-      /** Absent if the caller's version does not support encryption at rest. */
+      /** Always true. Without it, a broker of 0.3.0 passes on no enabling of a user. */
       knowsKeys: optional(flag),
       nonce: text,
       position: long,

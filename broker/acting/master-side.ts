@@ -186,7 +186,7 @@ export class MasterSide implements OffsetWatcher {
     }
   }
 
-  /** A RocketMQ slave or an older Gantry slave has no progress to hand over, so it counts as done. */
+  /** A RocketMQ slave has no progress to hand over, so it counts as done. */
   async #hasHandedOver(id: number, slave: string): Promise<boolean> {
     const { addresses, client, config, replication } = this.#parts;
     const { startMs } = replication.elections;

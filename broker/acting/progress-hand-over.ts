@@ -52,7 +52,7 @@ async function commitEach(
   { address }: FollowedMaster,
   { commits }: SlaveProgress,
 ): Promise<void> {
-  // A RocketMQ master or an older Gantry master knows only ordinary commits. So the slave commits each
+  // A RocketMQ master knows only ordinary commits. So the slave commits each
   // offset like a consumer, unless the master has changed that offset meanwhile.
   const { QUERY_NOT_FOUND, SUBSCRIPTION_GROUP_NOT_EXIST, TOPIC_NOT_EXIST } = responseCodes;
   for (const { key, masterOffset, offset, queueId } of commits) {

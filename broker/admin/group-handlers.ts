@@ -85,16 +85,15 @@ function settingHandlers({ groups, forgetGroup, metadata, largeBodies }: GroupPa
       putAll(subscriptionGroupList.decode(body).groupConfigList, header.isCopy),
 
     GET_ALL_SUBSCRIPTIONGROUP_CONFIG: async ({ header }) => {
-      const { entries: all, cursor } = groups.changes.since(header.changesCursor);
+      const { dataVersion, forbiddenTable, subscriptionGroupTable: all } = groups.toBody();
       const entries = pageOf(all, header.groupSeq, header.maxGroupNum);
-      const { dataVersion, forbiddenTable } = groups.toBody();
       const table = {
         dataVersion,
         forbiddenTable: snapshotOf(forbiddenTable),
         subscriptionGroupTable: snapshotOf(entries),
       };
       return {
-        header: { totalGroupNum: groups.size, changesCursor: cursor },
+        header: { totalGroupNum: groups.size },
         body: await largeBodies.join(subscriptionGroupTable.encodeInParts(table, 'legacy')),
       };
     },

@@ -77,15 +77,14 @@ export function operationHandlers(
     }),
 
     GET_ALL_CONSUMER_OFFSET: async ({ header }) => {
-      const { entries: all, cursor } = offsets.changes.since(header.changesCursor);
+      const whole = offsets.toBody();
+      const all = whole.offsetTable;
       const entries = pageOf(all, header.offsetSeq, header.maxOffsetNum);
       const totalOffsetNum = entries === all ? undefined : all.size;
-      const table = { ...offsets.toBody(), offsetTable: snapshotOfOffsets(entries) };
-      // A cursor means that the caller is a Gantry slave, which parses standard JSON faster.
-      const form = cursor === undefined ? 'legacy' : 'standard';
+      const table = { ...whole, offsetTable: snapshotOfOffsets(entries) };
       return {
-        header: { changesCursor: cursor, totalOffsetNum },
-        body: await largeBodies.join(consumerOffsetTable.encodeInParts(table, form)),
+        header: { totalOffsetNum },
+        body: await largeBodies.join(consumerOffsetTable.encodeInParts(table, 'legacy')),
       };
     },
 

@@ -122,7 +122,7 @@ function questions(parts: TopicParts) {
   const { config, topics, mappings, offsets, consumers, largeBodies } = parts;
   return {
     GET_ALL_TOPIC_CONFIG: async ({ header }) => {
-      const { entries: all, cursor } = topics.changes.since(header.changesCursor);
+      const all = topics.toBody().topicConfigTable;
       const entries = pageOf(all, header.topicSeq, header.maxTopicNum);
       const details = [...mappings.toBody().topicQueueMappingInfoMap];
       const table = {
@@ -135,7 +135,7 @@ function questions(parts: TopicParts) {
         topicQueueMappingInfoMap: [],
       };
       return {
-        header: { totalTopicNum: topics.size, changesCursor: cursor },
+        header: { totalTopicNum: topics.size },
         body: await largeBodies.join(topicConfigTable.encodeInParts(table, 'legacy')),
       };
     },

@@ -19,11 +19,6 @@ import { topicHandlers } from './topic-handlers.ts';
 
 const COUNT = 5000;
 
-interface Answer {
-  readonly header: { readonly changesCursor: string };
-  readonly body: Buffer;
-}
-
 function largeTables() {
   const turns = new Turns();
   const topics = new Topics(() => 7, {
@@ -65,40 +60,38 @@ const requests = [
         topicQueueMappingDetailMap: new Map(),
         topicQueueMappingInfoMap: new Map(),
       }),
-    keysOf: (body: Buffer) => topicConfigTable.decode(body).topicConfigTable.keys(),
   },
   {
     name: 'GET_ALL_SUBSCRIPTIONGROUP_CONFIG',
     encode: ({ groups }: Tables) => subscriptionGroupTable.encode(groups.toBody()),
-    keysOf: (body: Buffer) => subscriptionGroupTable.decode(body).subscriptionGroupTable.keys(),
   },
   {
     name: 'GET_ALL_CONSUMER_OFFSET',
-    encode: ({ offsets }: Tables) => consumerOffsetTable.encode(offsets.toBody(), 'standard'),
-    keysOf: (body: Buffer) => consumerOffsetTable.decode(body).offsetTable.keys(),
+    encode: ({ offsets }: Tables) => consumerOffsetTable.encode(offsets.toBody()),
   },
 ] as const;
 
 test.each(requests)(
   '$name takes several turns, shows the moment of the request, and leaves later changes to the next one',
-  async ({ name, encode, keysOf }) => {
+  async ({ name, encode }) => {
     const tables = largeTables();
     const { turns, handlers, set } = tables;
-    const ask = async (changesCursor: string, meanwhile?: () => void) => {
+    const ask = async (meanwhile?: () => void) => {
       let answer: unknown;
       const { length } = await turns.count(() => {
-        answer = handlers[name]({ header: { changesCursor } } as never);
+        answer = handlers[name]({ header: {} } as never);
       }, meanwhile);
-      return { ...(await (answer as Promise<Answer>)), turnCount: length };
+      return { ...(await (answer as Promise<{ body: Buffer }>)), turnCount: length };
     };
     const expected = encode(tables);
     const changed = ['name-0', `name-${COUNT - 1}`, 'new'];
-    const first = await ask('none', () => {
+    const first = await ask(() => {
       for (const each of changed) set(each, 2);
     });
     expect(first.turnCount).toBeGreaterThan(3);
     expect(first.body.equals(expected)).toBe(true);
-    const next = await ask(first.header.changesCursor);
-    expect(Array.from(keysOf(next.body), (key) => key.split('@')[0])).toEqual(changed);
+    const next = await ask();
+    expect(next.body.equals(expected)).toBe(false);
+    expect(next.body.equals(encode(tables))).toBe(true);
   },
 );

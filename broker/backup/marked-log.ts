@@ -26,7 +26,7 @@ export async function markLog(parts: MarkParts): Promise<MarkedLog> {
   const end = await askForSnapshot();
   signal.throwIfAborted();
   if (end === undefined) {
-    throw unmarked('there is no master, its disk is full, or it is older than Gantry 0.2');
+    throw unmarked('there is no master, or its disk is full');
   }
   const untilMs = clock.monotonicMs() + CONFIRM_MS;
   while (store.confirmOffset < end) {

@@ -11,7 +11,7 @@ import {
 import { Failure, requireNewGroupName, systemGroups } from '../../protocol/mod.ts';
 import { changeState } from '../../runtime/mod.ts';
 import { nextVersion, noVersion } from '../metadata/data-version.ts';
-import { RecentChanges } from '../metadata/recent-changes.ts';
+import { Changes } from '../metadata/recent-changes.ts';
 import { NO_LIMIT, type TableLimit } from '../metadata/table-limit.ts';
 
 /** The bit in `#forbidden` that forbids a group to read a topic. */
@@ -27,7 +27,7 @@ export class SubscriptionGroups {
   readonly #forbidden = new Map<string, Map<string, number>>();
   #version: DataVersion = noVersion;
   isUnsaved = false;
-  readonly changes: RecentChanges<SubscriptionGroupConfig>;
+  readonly changes = new Changes();
   /** Hooks that `limits/` sets. The first two throw a `Failure` if a tenant's limit is exceeded. */
   requireOfTenants: (wanted: readonly WantedGroup[]) => void = () => undefined;
   requireForbiddable: (group: string, topic: string) => void = () => undefined;
@@ -36,7 +36,6 @@ export class SubscriptionGroups {
   constructor(wallMs: () => number, mayCreate: (group: string) => boolean, limit = NO_LIMIT) {
     this.#limit = limit;
     this.#wallMs = wallMs;
-    this.changes = new RecentChanges(this.#groups, wallMs);
     this.mayCreate = mayCreate;
     for (const groupName of systemGroups) this.#groups.set(groupName, newGroup(groupName));
   }

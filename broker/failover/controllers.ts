@@ -72,13 +72,13 @@ export class Controllers {
     return this.#config.controllerAddr.every((it) => this.#canFence.get(formatAddress(it)));
   }
 
-  /** Keeps `canAllFence` current while controllers are upgraded or rolled back. */
+  /** Keeps `canAllFence` current while controllers change between RocketMQ and Gantry. */
   checkVersions(): void {
     for (const address of this.#config.controllerAddr.map((it) => formatAddress(it))) {
       this.#askWho(address).catch((error: unknown) => {
         requireExpected(error);
         // Assume that a controller which has never answered can fence, so that sends are not slowed. If
-        // the controller is too old, the replicas warn it about their lag (`lag-warning.ts`).
+        // the controller is RocketMQ's, the replicas warn it about their lag (`lag-warning.ts`).
         if (!this.#canFence.has(address)) this.#canFence.set(address, true);
       });
     }

@@ -1,12 +1,12 @@
 /**
  * Warns the controllers, in heartbeats, that this replica may lack confirmed records although it is in
- * sync. That happens if the master allows in-sync replicas to lag. After a downgrade or a restore, the
+ * sync. That happens if the master allows in-sync replicas to lag. After a restore, the
  * controllers no longer know about the lag, and could elect this replica.
  */
 import type { Timer } from '../../runtime/mod.ts';
 import type { Replication } from '../replication/replication.ts';
 
-/** The time that the master needs to notice a downgrade and to wait for all members again. */
+/** The time that the master needs to notice a restore and to wait for all members again. */
 const MASTER_LEARNS_MS = 2000;
 
 interface Told {

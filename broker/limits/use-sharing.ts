@@ -173,7 +173,7 @@ export class UseSharing {
       peer.isBusy = false;
     } catch (error) {
       this.#passOver(error);
-      // An older version refuses the request. It is not asked again until its entry has expired.
+      // A RocketMQ broker refuses the request. It is not asked again until its entry has expired.
       peer.isBusy = error instanceof RemoteRefusal && peer.report === undefined;
     }
   }

@@ -17,7 +17,7 @@ import type {
 import { halvesOf } from '../../protocol/mod.ts';
 import { assert, changeState, failedChange } from '../../runtime/mod.ts';
 import { nextVersion, noVersion } from '../metadata/data-version.ts';
-import { RecentChanges } from '../metadata/recent-changes.ts';
+import { Changes } from '../metadata/recent-changes.ts';
 import type { GroupQueue } from './group-queue.ts';
 import { LossTables } from './loss-tables.ts';
 
@@ -59,7 +59,7 @@ export class ConsumerOffsets {
   #version: DataVersion = noVersion;
   #commitsSinceVersion = 0;
   isUnsaved = false;
-  readonly changes: RecentChanges<Queues>;
+  readonly changes = new Changes();
   readonly lossTables = new LossTables(() => {
     this.isUnsaved = true;
   });
@@ -67,7 +67,6 @@ export class ConsumerOffsets {
 
   constructor(wallMs: () => number) {
     this.#wallMs = wallMs;
-    this.changes = new RecentChanges(this.#committed, wallMs);
   }
 
   get version(): DataVersion {

@@ -122,7 +122,7 @@ export const electing = {
   enableMajorityAck: flag({
     fallback: true,
     live: true,
-    doc: 'With `allAckInSyncStateSet`, whether a sender waits for only `minInSyncReplicas` brokers, if these are a majority of those in sync. It has no effect while a broker in sync or a controller is RocketMQ or older than Gantry 0.3. An option of Gantry.',
+    doc: 'With `allAckInSyncStateSet`, whether a sender waits for only `minInSyncReplicas` brokers, if these are a majority of those in sync. It has no effect while a broker in sync or a controller is RocketMQ. An option of Gantry.',
   }),
   minInSyncReplicas: integer({
     fallback: BY_GROUP_SIZE,

@@ -69,8 +69,7 @@ export class ZoneReads {
     const { core, ownId, replicas } = this.#replication;
     if (this.#zoneOf(ownId) === zone) return undefined;
     for (const id of core.caughtUp.members) {
-      // The slave must be connected and support zones. `canBeFenced` checks both, because every version
-      // that supports fencing also supports zones.
+      // The slave must be connected and support zones. Only a connected Gantry slave can be fenced.
       if (this.#zoneOf(id) !== zone || !replicas.canBeFenced(id)) continue;
       const leases = this.#leasesOf(queue);
       if (nowMs < (leases.get(group) ?? 0)) return undefined;

@@ -15,7 +15,7 @@ const SAVE_MS = 1000;
 
 export interface FollowedMaster {
   readonly address: Address;
-  /** Start time of the master's process. RocketMQ and older versions of Gantry do not report it. */
+  /** Start time of the master's process. RocketMQ does not report it. */
   readonly startMs: number | undefined;
 }
 

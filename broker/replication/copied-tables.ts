@@ -182,9 +182,6 @@ export class CopiedTables {
    * Whether the master has really deleted the topic. The master may instead have lost its topics file,
    * or have been elected before it copied the topic. A deletion is proven if the master's log has the
    * topic's last message, but the master reports that message's queue as empty.
-   *
-   * Gantry 0.1 reports every queue of an unknown topic as empty. This is safe, because Gantry 0.1
-   * restores the topic after a lost file or an early election.
    */
   async #isDeleted({ address, client }: PolledMaster, topic: string): Promise<boolean> {
     const { store } = this.#parts;

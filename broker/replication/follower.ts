@@ -272,7 +272,7 @@ export class Follower {
       await link.run(connection, { replicaId: this.#role.ownId, canBeFenced: isGantry });
       if (isWanted()) this.link = undefined;
     } else connection.destroy();
-    // RocketMQ and Gantry 0.1 masters with configured roles refuse a replica by sending nothing.
+    // RocketMQ's masters with configured roles refuse a replica by sending nothing.
     const canSayNo = this.#parts.logKind.protocol.hasEpochs || this.answer.minOffset !== undefined;
     return link.outcome ?? (canSayNo ? undefined : 'refused');
   }

@@ -1,6 +1,6 @@
 /**
  * Fetches a whole table from a master that keeps no journal. Topics and groups are requested in pages.
- * RocketMQ up to 5.3.3 and Gantry 0.1 ignore the paging, and answer with all entries.
+ * RocketMQ up to 5.3.3 ignores the paging, and answers with all entries.
  *
  * Invariant: a result has every key of one version of the master's table. So the result shows
  * deletions, which a list of changes since a cursor would not show.

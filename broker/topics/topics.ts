@@ -13,7 +13,7 @@ import type {
 } from '../../protocol/bodies/mod.ts';
 import { assert, changeState } from '../../runtime/mod.ts';
 import { nextVersion, noVersion } from '../metadata/data-version.ts';
-import { RecentChanges } from '../metadata/recent-changes.ts';
+import { Changes } from '../metadata/recent-changes.ts';
 import { type Creator, NO_LIMIT, type TableLimit } from '../metadata/table-limit.ts';
 import { PopRetries } from './pop-retries.ts';
 import { hashBytes, type StoredTopics, Topic } from './topic.ts';
@@ -44,7 +44,7 @@ export class Topics {
   /** Names of topics changed or removed since the last `takeChange`. */
   readonly #changed = new Set<string>();
   isUnsaved = false;
-  readonly changes: RecentChanges<TopicConfig>;
+  readonly changes = new Changes();
   /** Checks the tenants' limits, and throws a `Failure` if they are exceeded. Set by `limits/`. */
   requireOfTenants: (wanted: readonly WantedTopic[]) => void = () => undefined;
   /** Adds the read queues without which the settings would hide messages. Set by `queues/`. */
@@ -53,7 +53,6 @@ export class Topics {
   constructor(wallMs: () => number, store: StoredTopics, limits = NO_LIMITS) {
     this.#limits = limits;
     this.#wallMs = wallMs;
-    this.changes = new RecentChanges(this.#configs, wallMs);
     this.#store = store;
   }
 

@@ -4,7 +4,7 @@ import { flag, group, int, long, optional, text, topic } from '../codecs/fields.
 import { header } from '../codecs/header.ts';
 import { bodyLimits } from '../codecs/limits.ts';
 import type { RequestTable } from './row.ts';
-import { addressed, changesCursor, nothing, topicAddressed } from './shared-fields.ts';
+import { addressed, nothing, topicAddressed } from './shared-fields.ts';
 
 const servedBy = ['broker', 'fast'] as const;
 
@@ -27,9 +27,8 @@ export const groupRequests = {
       groupSeq: optional(int),
       maxGroupNum: optional(int),
       dataVersion: optional(text),
-      ...changesCursor,
     }),
-    response: header({ totalGroupNum: optional(int), ...changesCursor }),
+    response: header({ totalGroupNum: optional(int) }),
     responseBody: bodies.subscriptionGroupTable,
   },
   GET_CONSUMER_CONNECTION_LIST: {

@@ -4,7 +4,7 @@ import { flag, int, long, optional, text, topic } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
 import { bodyLimits } from '../codecs/limits.ts';
 import type { RequestTable } from './row.ts';
-import { changesCursor, groupSafety, nothing } from './shared-fields.ts';
+import { groupSafety, nothing } from './shared-fields.ts';
 
 const servedBy = ['broker', 'fast'] as const;
 
@@ -60,8 +60,8 @@ export const operationRequests = {
     doc: 'The offsets of all groups, for replicas.',
     servedBy,
     actions: ['get'],
-    request: header({ offsetSeq: optional(int), maxOffsetNum: optional(int), ...changesCursor }),
-    response: header({ totalOffsetNum: optional(int), ...changesCursor }),
+    request: header({ offsetSeq: optional(int), maxOffsetNum: optional(int) }),
+    response: header({ totalOffsetNum: optional(int) }),
     responseBody: bodies.consumerOffsetTable,
   },
   GET_ALL_DELAY_OFFSET: {

@@ -15,9 +15,6 @@ export const topicAddressed = { ...addressed, lo: optional(flag) };
 
 export const nothing = header({});
 
-/** Only in Gantry: a slave asks for the entries that changed after an earlier answer. */
-export const changesCursor = { changesCursor: optional(text) } as const;
-
 /** A broker sends the same heartbeat to name servers and to controllers. */
 export const brokerHeartbeat = header({
   clusterName: text,

@@ -4,7 +4,7 @@ import { flag, group, int, long, optional, text, topic, topicFilter } from '../c
 import { header } from '../codecs/header.ts';
 import { bodyLimits } from '../codecs/limits.ts';
 import type { RequestTable } from './row.ts';
-import { addressed, changesCursor, nothing, topicAddressed } from './shared-fields.ts';
+import { addressed, nothing, topicAddressed } from './shared-fields.ts';
 
 const servedBy = ['broker', 'fast'] as const;
 
@@ -49,9 +49,8 @@ export const topicRequests = {
       topicSeq: optional(int),
       maxTopicNum: optional(int),
       dataVersion: optional(text),
-      ...changesCursor,
     }),
-    response: header({ totalTopicNum: optional(int), ...changesCursor }),
+    response: header({ totalTopicNum: optional(int) }),
     responseBody: bodies.topicConfigTable,
   },
   GET_TOPIC_STATS_INFO: {

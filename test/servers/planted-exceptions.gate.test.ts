@@ -37,7 +37,7 @@ const MAY_END = `CHANGE_MESSAGE_INVISIBLETIME CLEAN_EXPIRED_CONSUMEQUEUE CLONE_G
   UPDATE_AND_GET_GROUP_FORBIDDEN UPDATE_BROKER_CONFIG UPDATE_CONSUMER_OFFSET`.split(/\s+/);
 
 /** An exception in these has left half a change, whoever calls them. */
-const MUST_END = ['CommitLog.take', 'DispatchRequests.add', 'RecentChanges.note'];
+const MUST_END = ['CommitLog.take', 'DispatchRequests.add', 'Changes.note'];
 
 /** These need another feature, or use up what they find. */
 const NEEDS_OWN = /LITE_|ACK_|DELETE_|END_TRANS|RECALL|STATIC/;

@@ -89,17 +89,6 @@ const rows: readonly KnownDifference[] = [
     },
     example: [askBroker('GET_ALL_CONSUMER_OFFSET', { maxOffsetNum: '1' })],
   },
-  {
-    reason: 'Only a Gantry slave sends a cursor, and only a request with one gets the next',
-    requests: [
-      'GET_ALL_TOPIC_CONFIG',
-      'GET_ALL_SUBSCRIPTIONGROUP_CONFIG',
-      'GET_ALL_CONSUMER_OFFSET',
-    ],
-    place: /^fields\.changesCursor$/,
-    after: (steps) => steps.at(-1)?.fields['changesCursor'] !== undefined,
-    example: [askBroker('GET_ALL_CONSUMER_OFFSET', { changesCursor: '~text' })],
-  },
   ...messageDifferences,
   ...topicDifferences,
   ...groupDifferences,

@@ -46,7 +46,7 @@ export async function build(folder: string, more: readonly Shipped[] = []): Prom
     ...bundling,
     input: {
       main: 'cli/main.ts',
-      client: 'client/mod.ts',
+      client: 'client/package.ts',
       'broker-thread': 'cli/container/broker-thread.ts',
       'signature-thread': 'cli/signature-thread.ts',
       'tier-thread': 'cli/tier-thread.ts',

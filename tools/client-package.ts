@@ -19,7 +19,7 @@ export async function buildClientPackage(
   rmSync(folder, { recursive: true, force: true });
   await using bundle = await rolldown({
     ...options,
-    input: 'client/mod.ts',
+    input: 'client/package.ts',
     // The doors of the lower components also export what only servers use.
     treeshake: { moduleSideEffects: false },
   });
@@ -38,9 +38,9 @@ export async function buildClientPackage(
   writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest(), undefined, 2)}\n`);
 }
 
-/** Only the declarations that the client's door leads to. */
+/** Only the declarations that the package's entry leads to. */
 function copyTypes(from: string, to: string): void {
-  const paths = new Set(['client/mod.d.ts']);
+  const paths = new Set(['client/package.d.ts']);
   for (const path of paths) {
     cpSync(join(from, path), join(to, path));
     const text = readFileSync(join(from, path), 'utf8');
@@ -60,7 +60,7 @@ function manifest() {
     type: 'module',
     engines,
     exports: {
-      '.': { types: './types/client/mod.d.ts', default: './client.js' },
+      '.': { types: './types/client/package.d.ts', default: './client.js' },
       './package.json': './package.json',
     },
   };

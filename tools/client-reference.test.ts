@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { clientPage } from './client-reference.ts';
 
 const tree = [
-  { path: 'client/mod.ts', text: "export { Shop, Tool } from './shop.ts';" },
+  { path: 'client/package.ts', text: "export { Shop, Tool } from './shop.ts';" },
   {
     path: 'client/shop.ts',
     text: `/** The file. */
@@ -28,7 +28,7 @@ export class Tool {}`,
     path: 'client/order.ts',
     text: `/** The file. */
 export interface Order {
-  /** @deprecated Use words. */
+  /** Small or large. */
   readonly size?: 1 | 2;
 }`,
   },
@@ -40,7 +40,7 @@ test('has the public members of the documented classes, and the types that they 
   expect(page).toContain(
     '| `sell(order: Order): Promise<void>` | Rejects if it is closed. See [Order](#order). |',
   );
-  expect(page).toContain('| `size?: 1 \\| 2` | Deprecated: Use words. |');
+  expect(page).toContain('| `size?: 1 \\| 2` | Small or large. |');
   expect(page).not.toMatch(/secret|constructor|Runtime|Tool|The file/);
   expect(() => clientPage(tree, ['Gone'])).toThrow('does not export it');
 });

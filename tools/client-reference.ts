@@ -1,6 +1,6 @@
 /**
  * Makes the reference of the client from the declarations in its sources, with their comments. It has
- * the classes of `DOCUMENTED` and the types that they lead to. The other exports serve Gantry's tools.
+ * the classes of `DOCUMENTED` and the types that they lead to.
  */
 import { posix } from 'node:path';
 import { parseSync } from 'rolldown/utils';
@@ -8,7 +8,7 @@ import type { Source } from './architecture.ts';
 import { code, table } from './markdown.ts';
 import { page } from './reference.ts';
 
-const DOOR = 'client/mod.ts';
+const ENTRY = 'client/package.ts';
 const DOCUMENTED = [
   'Producer',
   'TransactionProducer',
@@ -60,8 +60,8 @@ export function clientPage(tree: readonly Source[], documented = DOCUMENTED): st
   const declarations = new Declarations(tree);
   const found = new Map<string, Declared>();
   for (const name of documented) {
-    const one = declarations.find(DOOR, name);
-    if (one === undefined) throw new Error(`Cannot document ${name}: ${DOOR} does not export it`);
+    const one = declarations.find(ENTRY, name);
+    if (one === undefined) throw new Error(`Cannot document ${name}: ${ENTRY} does not export it`);
     found.set(name, one);
   }
   // The loop also visits what it adds.
@@ -169,7 +169,7 @@ function commentBefore({ text }: Source, position: number): string {
   // The comment at the top of a file is about the file.
   if (!before.endsWith('*/') || start <= 0) return '';
   const words = before.slice(start + '/**'.length, -'*/'.length).replace(/\s*\n\s*\*?/g, ' ');
-  return words.replace('@deprecated', 'Deprecated:').replace(/ +/g, ' ').trim();
+  return words.replace(/ +/g, ' ').trim();
 }
 
 function oneLine(source: string): string {

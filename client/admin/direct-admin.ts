@@ -122,11 +122,6 @@ export class DirectAdmin extends clientWith<Calls>({
   countMemberAnswers(clientId: string): number {
     return this.#questions.countAnswers(clientId);
   }
-
-  /** @deprecated Use `resumeTransactionCheck`. */
-  askProducerAgain(broker: string, topic: string, id: string): Promise<void> {
-    return this.resumeTransactionCheck(broker, topic, id);
-  }
 }
 
 /** Reads whole tables and histories. It has its own connections, separate from short calls. */

@@ -26,8 +26,6 @@ const COMMIT_MS = 5000;
 export interface ConsumerStartOptions extends MemberOptions {
   /** The topics to consume, each with a filter: `'*'`, `'TagA || TagB'` or `{ sql: 'amount > 100' }`. */
   readonly subscriptions: Readonly<Record<string, Filter>>;
-  /** @deprecated Use `onError`. */
-  readonly onTrouble?: (error: Error) => void;
   /** Where a group begins in a queue that it has never consumed; `last` if absent. */
   readonly startFrom?: StartFrom;
   /**
@@ -140,7 +138,7 @@ export class Consumer extends BaseConsumer {
 
   #startQueue(subscription: Subscription, queue: MessageQueue): QueueConsumer {
     const member = this.#member;
-    const { batchMessages, ordered, onTrouble, onError = onTrouble } = this.#options;
+    const { batchMessages, ordered, onError } = this.#options;
     const deliver = ordered === true ? deliverInOrder : deliverTogether;
     const isLocked = ordered === true && this.#ownOffsets === undefined;
     return new QueueConsumer({

@@ -58,8 +58,6 @@ export interface ReaderStartOptions extends ClientOptions, StartOptions {
   readonly onMessage?: ((message: ReceivedMessage) => void) | undefined;
   /** Called when a queue could not be read, or its next messages were removed. The reader goes on. */
   readonly onError?: (error: Error) => void;
-  /** @deprecated Use `onError`. */
-  readonly onTrouble?: (error: Error) => void;
 }
 
 /** The options of a reader that has a handler. */
@@ -240,7 +238,6 @@ export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
   }
 
   readonly #reportError = (error: unknown): void => {
-    const { onTrouble, onError = onTrouble } = this.#options;
-    if (error instanceof Error) onError?.call(this.#options, error);
+    if (error instanceof Error) this.#options.onError?.(error);
   };
 }

@@ -5,7 +5,7 @@ import { RemotingClient } from '../../remoting/mod.ts';
 import { NetworkError } from '../../runtime/mod.ts';
 import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
 import { BROKER_A, NAME_SERVER, singleBrokers } from '../../simulation/clusters/specs.ts';
-import { Admin, BrokerInspector, type OutgoingMessage, type ReceivedMessage } from '../mod.ts';
+import { Admin, DirectAdmin, type OutgoingMessage, type ReceivedMessage } from '../mod.ts';
 import { Producer, type ProducerOptions } from './producer.ts';
 
 const { SEND_BATCH_MESSAGE } = brokerRequests;
@@ -29,7 +29,7 @@ function world(
     await using admin = Admin.start(runtime, { nameServers: NAME_SERVER });
     await admin.putTopic({ topic, readQueues: queues, writeQueues: queues });
     await using producer = Producer.start(runtime, { nameServers: NAME_SERVER, ...options });
-    await using inspector = BrokerInspector.start(runtime, LIMITS);
+    await using inspector = DirectAdmin.start(runtime, LIMITS);
     const all = await producer.queues(topic);
     using requests = vi.spyOn(RemotingClient.prototype, 'request');
     await body({

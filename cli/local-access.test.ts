@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { brokerSchema } from '../broker/mod.ts';
 import { loadConfig } from '../config/mod.ts';
 import { proxySchema } from '../proxy/mod.ts';
-import { judgeLocalProxy } from './local-access.ts';
+import { findAccessProblems } from './local-access.ts';
 
 const host = { name: 'h', address: '127.0.0.1', homeFolder: '/', environment: {} };
 const broker = loadConfig(brokerSchema, { host }).config;
@@ -11,18 +11,14 @@ const USERS = { authenticationEnabled: true };
 const RULES = { ...USERS, authorizationEnabled: true };
 
 test.each([
-  [{}, USERS, 1, 0],
-  [USERS, RULES, 1, 0],
-  [{}, { ...USERS, serverUserPath: '/user' }, 0, 1],
-  [RULES, RULES, 0, 0],
-  [RULES, { enableACL: true }, 0, 0],
-  [USERS, { enableACL: true }, 1, 0],
-  [RULES, { authenticationEnabled: false }, 0, 1],
-])('a broker with %j and its proxy with %j: %i refusals, %i warnings', (shared, own, ...counts) => {
-  const { refusals, warnings } = judgeLocalProxy(
-    { ...broker, ...shared },
-    { ...proxy, ...own },
-    { ...proxy, ...shared, ...own },
-  );
-  expect([refusals.length, warnings.length]).toEqual(counts);
+  [{}, USERS, 1],
+  [USERS, RULES, 1],
+  [{}, { ...USERS, serverUserPath: '/user' }, 1],
+  [RULES, RULES, 0],
+  [RULES, { enableACL: true }, 0],
+  [USERS, { enableACL: true }, 1],
+  [RULES, { authenticationEnabled: false }, 1],
+])('a broker with %j and its proxy with %j: %i refusals', (shared, own, count) => {
+  const problems = findAccessProblems({ ...broker, ...shared }, { ...proxy, ...shared, ...own });
+  expect(problems).toHaveLength(count);
 });

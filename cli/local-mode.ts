@@ -12,7 +12,7 @@ import {
 import { type ProxyConfig, proxySchema, startProxy } from '../proxy/mod.ts';
 import { formatAddress, type Runtime } from '../runtime/mod.ts';
 import { configuration, workingFolder } from './configuration.ts';
-import { judgeLocalProxy } from './local-access.ts';
+import { findAccessProblems } from './local-access.ts';
 import { requireUsualFile } from './missed-files.ts';
 import { type RoleArguments, type RoleDefinition, type RunningRole, runRole } from './role.ts';
 
@@ -119,12 +119,9 @@ function startProxyFor(
     namesrvDomain: usesAddressServer(broker) ? broker.rmqAddressServerDomain : '',
     namesrvDomainSubgroup: broker.rmqAddressServerSubGroup,
   };
-  const { refusals, warnings } = judgeLocalProxy(broker, config, all);
+  const refusals = findAccessProblems(broker, all);
   const problems = refusals.map((message) => ({ place: 'configuration', message }));
   if (problems.length > 0) throw new ConfigError(proxySchema.role, problems);
-  for (const reason of warnings) {
-    runtime.log.warn('Settings of proxy and broker disagree', { reason });
-  }
   if (all.authenticationEnabled) giveIdentity(runtime, [broker, all]);
   // Track runtime changes of the broker's `accessLogOnly`, or the proxy would bypass its checks.
   const get = (): boolean => broker.accessLogOnly;

@@ -153,7 +153,6 @@ const cases: readonly (readonly [Changes, ...ProblemKind[]])[] = [
   [{ replica: { behindBytes: 65 * 2 ** 20 } }, 'replicaBehind'],
   [{ replica: { implementation: 'java' } }, 'mixedVersions'],
   [{ replica: { version: '0.4.0' } }, 'mixedVersions'],
-  [{ replica: { version: null, startTimestamp: 1 } }, 'mixedVersions'],
   [{ replica: { diskUsedRatio: 0.81 } }, 'diskFilling'],
   [{ master: { diskUsedRatio: 0.89 } }, 'diskAlmostFull'],
   [{ master: disk(0.8, { retentionBlockedBy: 'group billing on topic orders' }) }],

@@ -75,9 +75,8 @@ function controllerProblems({ controllers }: Topology): Problem[] {
 
 function versionProblems({ brokerGroups }: Topology): Problem[] {
   const names = brokerGroups.flatMap(({ replicas }) =>
-    replicas.flatMap(({ implementation, startTimestamp, version }) => {
-      // Earlier releases of Gantry report their start time, but no version.
-      if (version === null) return implementation === 'gantry' && startTimestamp ? 'Gantry' : [];
+    replicas.flatMap(({ implementation, version }) => {
+      if (version === null) return [];
       const number = version.replace(/^V/, '').replaceAll('_', '.');
       return `${implementation === 'gantry' ? 'Gantry' : 'RocketMQ'} ${number}`;
     }),

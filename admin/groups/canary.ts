@@ -52,7 +52,7 @@ export async function previewCanaryStart(
   );
   const names = lacking.flat();
   if (names.length > 0) {
-    const message = `${cannot}: RocketMQ and older versions of Gantry have no canaries, and such a broker is the master of ${names.join(', ')}`;
+    const message = `${cannot}: RocketMQ has no canaries, and such a broker is the master of ${names.join(', ')}`;
     throw new AdminError('CanaryUnsupported', message, { names });
   }
   const brokers = masters.all.map(({ brokerName }) => brokerName);

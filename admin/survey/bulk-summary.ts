@@ -1,6 +1,6 @@
 /**
- * Builds the summary of topics and groups for a broker that cannot provide one (RocketMQ, or Gantry
- * 0.1). Bulk requests return the names and the lag. Members, ages and message counts need one request
+ * Builds the summary of topics and groups for a broker that cannot provide one (RocketMQ).
+ * Bulk requests return the names and the lag. Members, ages and message counts need one request
  * per group or topic, so at most `SINGLES_MAX` requests of each kind are sent. The groups with the most
  * lag and the dead-letter topics are queried first.
  */

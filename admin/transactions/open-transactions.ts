@@ -102,7 +102,7 @@ export async function applyTransactionDecision(
   }
 }
 
-/** Undefined if the broker does not count: it is RocketMQ, an older Gantry, or still loading. */
+/** Undefined if the broker does not count: it is RocketMQ, or still loading. */
 async function askForCount(connection: Connection, master: BrokerProcess) {
   const info = await connection.direct.runtimeInfo(master.address);
   if (!info.has('pendingTransactions')) return undefined;

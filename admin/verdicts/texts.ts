@@ -121,8 +121,7 @@ export const verdictTexts = {
   },
   canaryIgnored: {
     severity: 'warning',
-    summary:
-      'The canary has no effect on {brokers}: RocketMQ and older versions of Gantry give every message to any member.',
+    summary: 'The canary has no effect on {brokers}: RocketMQ gives every message to any member.',
     advice: 'Upgrade these brokers. Then start the canary again, or end it.',
   },
   canaryRulesDiffer: {

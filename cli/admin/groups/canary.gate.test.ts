@@ -146,7 +146,7 @@ test('a rule that one broker would refuse changes no broker', () =>
     await expect(showCanary(terminal(), 'h', {})).rejects.toMatchObject({ name: 'GroupNotFound' });
     await createGroup(terminal(), 'chats', { liteParent: 'T' });
     await expect(start('chats')).rejects.toThrow('consumes lite topics');
-    // The second broker gets a code that it does not know, as an older broker does.
+    // The second broker gets a code that it does not know, as a Java broker does.
     const at = Reflect.get(DirectAdmin.prototype, 'at');
     using _older = vi.spyOn(DirectAdmin.prototype, 'at').mockImplementation(function (
       this: DirectAdmin,

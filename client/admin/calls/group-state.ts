@@ -94,7 +94,7 @@ export function findPopState(broker: Server, group: string): Promise<PopGroupSta
   return broker.ask('GET_POP_STATE', what, { consumerGroup: group }).catch(ignoreRefusal);
 }
 
-/** Undefined if the broker does not support canaries (a Java broker or an older Gantry). */
+/** Undefined if the broker does not support canaries (a Java broker). */
 export function findCanaryState(broker: Server, group: string): Promise<CanaryState | undefined> {
   return broker.find('GET_CANARY_STATE', `read the canary of "${group}"`, { consumerGroup: group });
 }

@@ -204,7 +204,7 @@ export async function deleteTenant(broker: Server, name: string): Promise<void> 
   await broker.send('AUTH_DELETE_TENANT', `delete tenant "${name}"`, { subject: name });
 }
 
-/** Empty for RocketMQ's brokers and for older Gantry brokers, which have no tenants. */
+/** Empty for RocketMQ's brokers, which have no tenants. */
 export async function tenants(broker: Server): Promise<readonly TenantInfo[]> {
   return (await broker.find('AUTH_LIST_TENANTS', 'list the tenants', {})) ?? [];
 }

@@ -113,7 +113,7 @@ export const CHINESE_VERDICTS = {
     '请启动稳定版本的消费者，或改用只有灰度版本的客户端 ID 才包含的文本。如果新版本已取代旧版本，请结束灰度：gantry admin group canary end {group}',
   ],
   canaryIgnored: [
-    '灰度在 {brokers} 上不生效：RocketMQ 和旧版本的 Gantry 会把消息投递给任意消费者。',
+    '灰度在 {brokers} 上不生效：RocketMQ 会把消息投递给任意消费者。',
     '请升级这些 Broker，然后重新开始或结束灰度。',
   ],
   canaryRulesDiffer: [

@@ -1,4 +1,4 @@
-/** The output of commands: a table for people, JSON for programs, progress for a waiting user. */
+/** The output of commands: text for people, JSON for programs, progress for a waiting user. */
 import type { PodLogLine } from '../command/mod.ts';
 import { showText } from '../runtime/mod.ts';
 
@@ -10,35 +10,6 @@ export function print(text: string): void {
 
 export function printJson(value: unknown): void {
   print(JSON.stringify(value, undefined, 2));
-}
-
-/** Formats a table, and escapes its cells. */
-export function table(headings: readonly string[], rows: readonly (readonly string[])[]): string {
-  const lines = [headings, ...rows].map((line) => line.map(showText));
-  const widths = headings.map((_, column) => {
-    return Math.max(...lines.map((line) => line[column]?.length ?? 0));
-  });
-  return lines
-    .map((line) =>
-      line
-        .map((cell, column) => cell.padEnd(widths[column] ?? 0))
-        .join('  ')
-        .trimEnd(),
-    )
-    .join('\n');
-}
-
-export function printRows<Row extends object>(
-  form: OutputForm,
-  rows: readonly Row[],
-  columns: Readonly<Record<string, (row: Row) => string>>,
-): void {
-  if (form === 'json') {
-    printJson(rows);
-    return;
-  }
-  const cells = rows.map((row) => Object.values(columns).map((cell) => cell(row)));
-  print(table(Object.keys(columns), cells));
 }
 
 export function printLog(lines: readonly PodLogLine[], withPods: boolean): void {

@@ -154,6 +154,7 @@ export const packages: Readonly<Record<string, readonly string[]>> = {
   'openid-client': ['dashboard/login/oidc.ts'],
   preact: ['dashboard/web/'],
   commander: ['cli/'],
+  'string-width': ['cli/table.ts'],
   croner: ['broker/options/times.ts'],
   '@smithy/signature-v4': ['bucket/signing.ts'],
   s3mini: ['bucket/s3-bucket.ts'],

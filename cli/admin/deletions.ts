@@ -1,8 +1,8 @@
 /** Deletes several topics or groups. All are looked up first, so a mistyped name deletes nothing. */
 import type { Connection } from '../../admin/mod.ts';
+import { jsonText } from '../table.ts';
 import { withConnection } from './connection.ts';
 import type { Invocation } from './invocation.ts';
-import { jsonText } from './rows.ts';
 
 interface Deletion<Preview> {
   readonly preview: (connection: Connection, name: string) => Promise<Preview>;

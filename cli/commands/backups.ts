@@ -14,7 +14,8 @@ import { type Bucket, BucketError, type BucketSettings, openBucket } from '../..
 import { CommandError } from '../../command/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { configuration } from '../configuration.ts';
-import { type OutputForm, print, printRows } from '../output.ts';
+import { type OutputForm, print } from '../output.ts';
+import { rowsText } from '../table.ts';
 
 interface BucketFlags {
   readonly endpoint: string;
@@ -72,7 +73,7 @@ export async function list(flags: BucketFlags & { readonly output: OutputForm })
       keys: keys[index] ?? [],
     }));
   });
-  printRows(flags.output, rows, {
+  const text = rowsText(flags.output, rows, {
     ID: ({ id }) => id,
     GROUP: ({ group }) => group,
     TIME: ({ time }) => time,
@@ -81,6 +82,7 @@ export async function list(flags: BucketFlags & { readonly output: OutputForm })
     'ADDED BYTES': ({ addedBytes }) => String(addedBytes),
     KEYS: ({ keys }) => keys.join(),
   });
+  print(text);
 }
 
 export async function restore(flags: RestoreFlags): Promise<void> {

@@ -13,7 +13,8 @@ import {
   withGroups,
 } from '../../local/mod.ts';
 import { localSecurity } from '../connect-as.ts';
-import { type OutputForm, print, printJson, printRows } from '../output.ts';
+import { type OutputForm, print, printJson } from '../output.ts';
+import { rowsText } from '../table.ts';
 
 export interface StatusOptions {
   readonly name?: string | undefined;
@@ -64,7 +65,7 @@ export function printStatus(status: ClusterStatus, form: OutputForm): void {
   const { cluster, nameServers, supervisor, pods } = status;
   const running = supervisor === null ? 'stopped' : `name server ${nameServers.join(', ')}`;
   print(`${cluster}: ${running}\n`);
-  printRows('table', pods, {
+  const text = rowsText('table', pods, {
     POD: ({ name }) => name,
     ROLE: roleOf,
     STATE: ({ state }) => state,
@@ -74,6 +75,7 @@ export function printStatus(status: ClusterStatus, form: OutputForm): void {
     MANAGEMENT: ({ management }) => management,
     ...(pods.some(({ inSync }) => inSync !== null) && { 'IN SYNC': inSyncOf }),
   });
+  print(text);
   for (const { name, why } of pods) if (why !== null) print(`\n${name}: ${why}`);
   for (const missing of missingMasters(status)) print(`\n${missing}`);
 }

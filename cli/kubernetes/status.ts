@@ -11,7 +11,8 @@ import {
   requireCluster,
 } from '../../kubectl/mod.ts';
 import { DASHBOARD_PORT } from '../../manifest/mod.ts';
-import { type OutputForm, print, printJson, table } from '../output.ts';
+import { type OutputForm, print, printJson } from '../output.ts';
+import { table } from '../table.ts';
 
 export interface StatusOptions {
   readonly output: OutputForm;

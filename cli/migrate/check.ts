@@ -16,7 +16,8 @@ import { nodeDisk } from '../../runtime/node/mod.ts';
 import { withConnection } from '../admin/connection.ts';
 import { type ConnectionOptions, invoke } from '../admin/invoke.ts';
 import { thisHost } from '../configuration.ts';
-import { print, printJson, showLines, table } from '../output.ts';
+import { print, printJson, showLines } from '../output.ts';
+import { table } from '../table.ts';
 
 export interface CheckFlags extends LocalSources, Omit<ConnectionOptions, 'state'> {
   readonly manifest?: string;

@@ -12,7 +12,8 @@ import { CommandError } from '../../command/mod.ts';
 import { isKnown, readSettingsFile } from '../../config/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { configuration, readBytes, workingFolder } from '../configuration.ts';
-import { Progress, print, table } from '../output.ts';
+import { Progress, print } from '../output.ts';
+import { table } from '../table.ts';
 
 interface TieredStoreFlags {
   readonly configFile: string;

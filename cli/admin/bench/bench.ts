@@ -2,11 +2,10 @@
 import { type LoadResult, runLoad, STAMP_BYTES } from '../../../admin/mod.ts';
 import { CommandError } from '../../../command/mod.ts';
 import { showText } from '../../../runtime/mod.ts';
-import { table } from '../../output.ts';
+import { jsonText, table } from '../../table.ts';
 import type { Consent } from '../command-table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
-import { jsonText } from '../rows.ts';
 
 const MiB = 1_048_576;
 const IN_FLIGHT_BYTES_MAX = 256 * MiB;

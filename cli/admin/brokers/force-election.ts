@@ -2,9 +2,10 @@
 
 import * as admin from '../../../admin/mod.ts';
 import { CommandError } from '../../../command/mod.ts';
+import { jsonText, rowsText } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
-import { jsonText, rowsText, showYesOrNo } from '../rows.ts';
+import { showYesOrNo } from '../rows.ts';
 
 interface Options {
   readonly broker?: string | undefined;

@@ -2,9 +2,9 @@
 
 import * as admin from '../../../admin/mod.ts';
 import { CommandError } from '../../../command/mod.ts';
+import { rowsText } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
-import { rowsText } from '../rows.ts';
 
 export async function handOver(
   invocation: Invocation,

@@ -2,9 +2,9 @@
 
 import * as admin from '../../../admin/mod.ts';
 import { CommandError } from '../../../command/mod.ts';
+import { jsonText, rowsText } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
-import { jsonText, rowsText } from '../rows.ts';
 
 export async function showConfig(
   invocation: Invocation,

@@ -3,11 +3,12 @@
 import * as admin from '../../../admin/mod.ts';
 import { CommandError } from '../../../command/mod.ts';
 import { showText } from '../../../runtime/mod.ts';
+import { type Columns, rowsText } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
 import { bodyLine, type MessageForm, messageForm } from '../messages/message-form.ts';
 import { showOrSave } from '../messages/search.ts';
-import { type Columns, DEFAULT_ROWS, rowsText, showYesOrNo } from '../rows.ts';
+import { DEFAULT_ROWS, showYesOrNo } from '../rows.ts';
 import { showTime, showTimes } from '../times.ts';
 
 const BODY_LENGTH_MAX = 40;

@@ -3,10 +3,10 @@
 import * as admin from '../../../admin/mod.ts';
 import { CommandError } from '../../../command/mod.ts';
 import { showText } from '../../../runtime/mod.ts';
+import { type Columns, RowStream } from '../../table.ts';
 import type { Consent } from '../command-table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
-import { type Columns, RowStream } from '../rows.ts';
 
 /** Either `ids`, or `all`, or a filter. */
 export interface Selection extends admin.DeadLetterFilter {

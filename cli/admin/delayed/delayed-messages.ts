@@ -1,9 +1,10 @@
 /** `gantry admin delayed count|list|recall`. */
 import * as admin from '../../../admin/mod.ts';
 import { showText } from '../../../runtime/mod.ts';
+import { type Columns, rowsText } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
-import { type Columns, DEFAULT_ROWS, rowsText } from '../rows.ts';
+import { DEFAULT_ROWS } from '../rows.ts';
 import { showTime } from '../times.ts';
 
 const countColumns: Columns<admin.DelayedCount> = {

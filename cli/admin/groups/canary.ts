@@ -2,10 +2,9 @@
 import * as admin from '../../../admin/mod.ts';
 import { type CanaryRule, CONSUMER_VERSIONS } from '../../../protocol/bodies/mod.ts';
 import { showText } from '../../../runtime/mod.ts';
-import { table } from '../../output.ts';
+import { type Columns, jsonText, rowsText, table } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
-import { type Columns, jsonText, rowsText } from '../rows.ts';
 import { verdictText } from './description.ts';
 
 export interface StartOptions extends Omit<admin.CanaryStart, 'timeoutSeconds'> {

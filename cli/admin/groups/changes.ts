@@ -1,11 +1,12 @@
 /** `gantry admin group create|update|delete`. */
 import * as admin from '../../../admin/mod.ts';
 import type { OutputForm } from '../../output.ts';
+import { type Columns, rowsText } from '../../table.ts';
 import { attributeChanges } from '../arguments.ts';
 import { withConnection } from '../connection.ts';
 import { deleteEach } from '../deletions.ts';
 import type { Invocation } from '../invocation.ts';
-import { type Columns, rowsText, showAttributes, showYesOrNo } from '../rows.ts';
+import { showAttributes, showYesOrNo } from '../rows.ts';
 
 export interface GroupOptions extends Omit<admin.GroupChange, 'attributes'> {
   /** An empty value removes the attribute. */

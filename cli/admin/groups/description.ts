@@ -2,11 +2,10 @@
 import * as admin from '../../../admin/mod.ts';
 import type { GroupMember } from '../../../client/mod.ts';
 import { showText } from '../../../runtime/mod.ts';
-import { table } from '../../output.ts';
+import { type Columns, jsonText, rowsText, table } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
 import { liteLagText } from '../lite/lite-topics.ts';
-import { type Columns, jsonText, rowsText } from '../rows.ts';
 import { showTime } from '../times.ts';
 import { settingsText } from './changes.ts';
 import { progressColumns } from './progress.ts';

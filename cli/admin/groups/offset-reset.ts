@@ -3,10 +3,10 @@
 import * as admin from '../../../admin/mod.ts';
 import type { StartFrom } from '../../../client/mod.ts';
 import { CommandError } from '../../../command/mod.ts';
+import { type Columns, rowsText } from '../../table.ts';
 import type { Consent } from '../command-table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
-import { type Columns, rowsText } from '../rows.ts';
 
 export interface ResetOptions extends Omit<admin.OffsetReset, 'group' | 'to'> {
   /** Either `to` or `offset` is set. */

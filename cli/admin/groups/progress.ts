@@ -2,10 +2,10 @@
 
 import * as admin from '../../../admin/mod.ts';
 import { CommandError } from '../../../command/mod.ts';
+import { type Columns, jsonText, rowsText } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
 import { liteLagText } from '../lite/lite-topics.ts';
-import { type Columns, jsonText, rowsText } from '../rows.ts';
 import { showTime } from '../times.ts';
 
 export const progressColumns: Columns<admin.QueueLag> = {

@@ -1,8 +1,8 @@
 /** `gantry admin group retries`. */
 import * as admin from '../../../admin/mod.ts';
+import { type Columns, rowsText } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
-import { type Columns, rowsText } from '../rows.ts';
 
 const columns: Columns<admin.RetrySchedule> = {
   BROKER: ({ brokerName }) => brokerName,

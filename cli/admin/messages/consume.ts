@@ -2,9 +2,9 @@
 
 import * as admin from '../../../admin/mod.ts';
 import { CommandError } from '../../../command/mod.ts';
+import { RowStream } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
-import { RowStream } from '../rows.ts';
 import { showTime } from '../times.ts';
 import { messageColumns, messageForm } from './message-form.ts';
 

@@ -2,7 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import type { ReceivedMessage } from '../../../client/mod.ts';
 import { showText } from '../../../runtime/mod.ts';
-import type { Columns } from '../rows.ts';
+import type { Columns } from '../../table.ts';
 import { showTime } from '../times.ts';
 
 const BODY_LENGTH_MAX = 200;

@@ -3,9 +3,9 @@
 import * as admin from '../../../admin/mod.ts';
 import { CommandError } from '../../../command/mod.ts';
 import { showText } from '../../../runtime/mod.ts';
+import { jsonText } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
-import { jsonText } from '../rows.ts';
 
 export interface RedeliverOptions {
   readonly group: string;

@@ -3,10 +3,9 @@ import { writeFile } from 'node:fs/promises';
 import * as admin from '../../../admin/mod.ts';
 import type { PageQuery, ReceivedMessage } from '../../../client/mod.ts';
 import { CommandError } from '../../../command/mod.ts';
-import { table } from '../../output.ts';
+import { jsonText, RowStream, rowsText, table } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
-import { jsonText, RowStream, rowsText } from '../rows.ts';
 import { bodyText } from './body-text.ts';
 import { messageColumns, messageForm, messageLines } from './message-form.ts';
 

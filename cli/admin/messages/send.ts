@@ -3,9 +3,9 @@
 import * as admin from '../../../admin/mod.ts';
 import type { SendResult } from '../../../client/mod.ts';
 import { CommandError } from '../../../command/mod.ts';
+import { type Columns, RowStream } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
-import { type Columns, RowStream } from '../rows.ts';
 
 const columns: Columns<ReturnType<typeof sentRow>> = {
   'MESSAGE ID': ({ messageId }) => messageId,

@@ -4,9 +4,9 @@ import * as admin from '../../../admin/mod.ts';
 import { CommandError } from '../../../command/mod.ts';
 import { TRACE_TOPIC } from '../../../protocol/mod.ts';
 import { showText } from '../../../runtime/mod.ts';
+import { type Columns, rowsText } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
-import { type Columns, rowsText } from '../rows.ts';
 import { showTime } from '../times.ts';
 
 interface StepRow {

@@ -1,9 +1,9 @@
 /** `gantry admin message track`. */
 import * as admin from '../../../admin/mod.ts';
 import { showText } from '../../../runtime/mod.ts';
+import { type Columns, rowsText } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
-import { type Columns, rowsText } from '../rows.ts';
 import { showTime, showTimes } from '../times.ts';
 
 const columns: Columns<ReturnType<typeof trackRow>> = {

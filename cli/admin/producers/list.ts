@@ -1,9 +1,9 @@
 /** `gantry admin producer list`. */
 import * as admin from '../../../admin/mod.ts';
 import { showText } from '../../../runtime/mod.ts';
+import { type Columns, jsonText, rowsText } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
-import { type Columns, jsonText, rowsText } from '../rows.ts';
 import { showTime } from '../times.ts';
 
 const producerColumns: Columns<admin.ProducerSummary> = {

@@ -2,9 +2,9 @@
 import * as admin from '../../../admin/mod.ts';
 import { type LostMessage, RESEND_OUTCOMES } from '../../../protocol/bodies/mod.ts';
 import { showText } from '../../../runtime/mod.ts';
+import { jsonText, RowStream } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
-import { jsonText, RowStream } from '../rows.ts';
 
 type Consent = (what: string) => Promise<void>;
 

@@ -1,8 +1,8 @@
 /** `gantry admin site`. */
 import * as admin from '../../../admin/mod.ts';
+import { jsonText, rowsText } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
-import { jsonText, rowsText } from '../rows.ts';
 
 export async function showSite(invocation: Invocation): Promise<void> {
   await withConnection(invocation, async (connection) => {

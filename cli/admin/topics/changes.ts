@@ -1,11 +1,12 @@
 /** `gantry admin topic create|update|delete`. */
 import * as admin from '../../../admin/mod.ts';
 import { PERMISSION } from '../../../protocol/mod.ts';
+import { type Columns, rowsText } from '../../table.ts';
 import { attributeChanges } from '../arguments.ts';
 import { withConnection } from '../connection.ts';
 import { deleteEach } from '../deletions.ts';
 import type { Invocation } from '../invocation.ts';
-import { type Columns, rowsText, showYesOrNo } from '../rows.ts';
+import { showYesOrNo } from '../rows.ts';
 import { noteKeptQueues, showPermission, showReadQueues } from './list.ts';
 
 export interface TopicOptions

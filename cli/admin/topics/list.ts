@@ -1,9 +1,10 @@
 /** `gantry admin topic list|route|describe|status`. */
 import * as admin from '../../../admin/mod.ts';
 import { PERMISSION } from '../../../protocol/mod.ts';
+import { rowsText } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
-import { rowsText, showAttributes, showYesOrNo } from '../rows.ts';
+import { showAttributes, showYesOrNo } from '../rows.ts';
 import { showTime } from '../times.ts';
 
 export async function listTopics(

@@ -1,8 +1,8 @@
 /** `gantry admin topic rates`. */
 import * as admin from '../../../admin/mod.ts';
+import { type Columns, rowsText } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
-import { type Columns, rowsText } from '../rows.ts';
 
 const columns: Columns<admin.TopicRates> = {
   TOPIC: ({ topic }) => topic,

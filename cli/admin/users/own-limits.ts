@@ -1,8 +1,8 @@
 /** `gantry admin user limits`. */
 import * as admin from '../../../admin/mod.ts';
 import { TENANT_LIMIT_NAMES } from '../../../protocol/bodies/mod.ts';
+import { type Columns, jsonText, rowsText } from '../../table.ts';
 import type { Invocation } from '../invocation.ts';
-import { type Columns, jsonText, rowsText } from '../rows.ts';
 import { type Selection, showLimits, withMasters } from './users.ts';
 
 const userColumns: Columns<admin.OwnLimitsRow> = {

@@ -4,10 +4,10 @@ import * as admin from '../../../admin/mod.ts';
 import { CommandError } from '../../../command/mod.ts';
 import { userTable } from '../../../protocol/bodies/mod.ts';
 import { NetworkError } from '../../../runtime/mod.ts';
+import { type Columns, rowsText } from '../../table.ts';
 import type { Consent } from '../command-table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
-import { type Columns, rowsText } from '../rows.ts';
 import { usersInFile } from './user-file.ts';
 
 interface ImportOptions {

@@ -3,9 +3,9 @@
 import * as admin from '../../../admin/mod.ts';
 import { CommandError } from '../../../command/mod.ts';
 import { DEFAULT_USERS_MAX, type Grant } from '../../../protocol/bodies/mod.ts';
+import { type Columns, jsonText, rowsText } from '../../table.ts';
 import type { Consent } from '../command-table.ts';
 import type { Invocation } from '../invocation.ts';
-import { type Columns, jsonText, rowsText } from '../rows.ts';
 import { useText } from './own-limits.ts';
 import { onAll, type Selection, showLimits, withMasters } from './users.ts';
 

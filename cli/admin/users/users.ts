@@ -2,11 +2,12 @@
 import { readFileSync } from 'node:fs';
 import * as admin from '../../../admin/mod.ts';
 import { CommandError } from '../../../command/mod.ts';
+import { type Columns, jsonText, rowsText } from '../../table.ts';
 import { requirePassword } from '../../typed-password.ts';
 import type { Consent } from '../command-table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
-import { type Columns, jsonText, rowsText, showYesOrNo } from '../rows.ts';
+import { showYesOrNo } from '../rows.ts';
 
 export interface Selection {
   readonly cluster?: string | undefined;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { RowStream, rowsText } from './rows.ts';
+import { RowStream, rowsText, table } from './table.ts';
 
 interface Pair {
   readonly name: string;
@@ -34,4 +34,29 @@ test('for programs every row is a line of its own, with no heading', () => {
     { name: 'c', count: 2 },
   ]);
   expect(printed.join('')).not.toContain('\n');
+});
+
+test('columns are as wide as their escaped cells', () => {
+  const rows = [
+    ['a', 'long cell', ''],
+    ['\u001b[1m\n', 'x', 'y'],
+  ];
+  expect(table(['A', 'B', 'C'], rows)).toBe(
+    ['A            B          C', 'a            long cell', '\\u{1b}[1m\\n  x          y'].join(
+      '\n',
+    ),
+  );
+});
+
+test('a Chinese character takes two columns, in a whole table and row by row', () => {
+  const rows = [
+    { name: '订单号', count: 1 },
+    { name: 'order', count: 2 },
+  ];
+  const lines = ['NAME    COUNT', '订单号  1', 'order   2'];
+  expect(rowsText('table', rows, columns).split('\n')).toEqual(lines);
+  const printed: string[] = [];
+  const stream = new RowStream({ form: 'table', print: (line) => printed.push(line) }, columns);
+  for (const row of rows) stream.add(row);
+  expect(printed).toEqual(lines);
 });

@@ -15,7 +15,7 @@ export function ownFile(file: string): string {
 }
 
 /** Earlier releases, newest first, whose manifests and stores this version accepts unchanged. */
-export const EARLIER_VERSIONS: readonly [string, ...string[]] = ['0.3.0', '0.2.0', '0.1.0'];
+export const EARLIER_VERSIONS: readonly [string, ...string[]] = ['0.3.0'];
 
 export function ownVersion(): string {
   return (JSON.parse(readFileSync(ownFile('package.json'), 'utf8')) as { version: string }).version;

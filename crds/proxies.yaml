@@ -723,6 +723,10 @@ spec:
                   message: labels select the pods of a component; add more of them under `pod.labels`
                   reason: FieldValueForbidden
                   fieldPath: .overrides.pod.metadata.labels
+                - rule: "!has(self.version) || !(self.version.startsWith('0.0.') || self.version.startsWith('0.1.') || self.version.startsWith('0.2.'))"
+                  message: expected 0.3.0 or later
+                  reason: FieldValueForbidden
+                  fieldPath: .version
                 - rule: "[oldSelf.orValue(self), self].map(s, (!((s.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?grpc.?route.hasValue())||s.?listeners.?grpc.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required'])))) != [oldSelf.hasValue(), false]"
                   optionalOldSelf: true
                   message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `listeners.grpc.allowUnauthenticated`"
@@ -1704,6 +1708,10 @@ spec:
                   message: labels select the pods of a component; add more of them under `pod.labels`
                   reason: FieldValueForbidden
                   fieldPath: .overrides.pod.metadata.labels
+                - rule: "!has(self.version) || !(self.version.startsWith('0.0.') || self.version.startsWith('0.1.') || self.version.startsWith('0.2.'))"
+                  message: expected 0.3.0 or later
+                  reason: FieldValueForbidden
+                  fieldPath: .version
                 - rule: "[oldSelf.orValue(self), self].map(s, (!((s.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?grpc.?route.hasValue())||s.?listeners.?grpc.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required'])))) != [oldSelf.hasValue(), false]"
                   optionalOldSelf: true
                   message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `listeners.grpc.allowUnauthenticated`"

@@ -1100,6 +1100,10 @@ spec:
                       message: labels select the pods of a component; add more of them under `pod.labels`
                       reason: FieldValueForbidden
                       fieldPath: .overrides.pod.metadata.labels
+                    - rule: "!has(self.version) || !(self.version.startsWith('0.0.') || self.version.startsWith('0.1.') || self.version.startsWith('0.2.'))"
+                      message: expected 0.3.0 or later
+                      reason: FieldValueForbidden
+                      fieldPath: .version
                   properties:
                     version:
                       type: string
@@ -1524,6 +1528,10 @@ spec:
                       message: labels select the pods of a component; add more of them under `pod.labels`
                       reason: FieldValueForbidden
                       fieldPath: .overrides.pod.metadata.labels
+                    - rule: "!has(self.version) || !(self.version.startsWith('0.0.') || self.version.startsWith('0.1.') || self.version.startsWith('0.2.'))"
+                      message: expected 0.3.0 or later
+                      reason: FieldValueForbidden
+                      fieldPath: .version
                   properties:
                     version:
                       type: string
@@ -2458,6 +2466,10 @@ spec:
                         message: labels select the pods of a component; add more of them under `pod.labels`
                         reason: FieldValueForbidden
                         fieldPath: .overrides.pod.metadata.labels
+                      - rule: "!has(self.version) || !(self.version.startsWith('0.0.') || self.version.startsWith('0.1.') || self.version.startsWith('0.2.'))"
+                        message: expected 0.3.0 or later
+                        reason: FieldValueForbidden
+                        fieldPath: .version
                       - rule: "!has(self.backup) || (has(self.backup.s3.secretName) ? 1 : 0) + (has(self.backup.s3.webIdentity) ? 1 : 0) + (has(self.backup.s3.podIdentity) ? 1 : 0) == 1"
                         message: expected exactly one of `secretName`, `webIdentity` and `podIdentity`
                         reason: FieldValueForbidden
@@ -3472,6 +3484,10 @@ spec:
                   message: each needs `url`, `audience` and a `name` of its own, other than kubernetes
                   reason: FieldValueForbidden
                   fieldPath: .auth.issuers
+                - rule: "!has(self.version) || !(self.version.startsWith('0.0.') || self.version.startsWith('0.1.') || self.version.startsWith('0.2.'))"
+                  message: expected 0.3.0 or later
+                  reason: FieldValueForbidden
+                  fieldPath: .version
                 - rule: (!self.?external.hasValue()||self.?external.?allowUnauthenticated.orValue(false)||((self.?auth.?enabled.orValue(false)&&!self.?auth.?logOnly.orValue(false))||(self.?tls.?clientAuth.orValue('') in ['Required'])))
                   message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `external.allowUnauthenticated`"
                   reason: FieldValueForbidden
@@ -3532,6 +3548,10 @@ spec:
                   message: labels select the pods of a component; add more of them under `pod.labels`
                   reason: FieldValueForbidden
                   fieldPath: .dashboard.overrides.pod.metadata.labels
+                - rule: "!has(self.dashboard) || !has(self.dashboard.version) || !(self.dashboard.version.startsWith('0.0.') || self.dashboard.version.startsWith('0.1.') || self.dashboard.version.startsWith('0.2.'))"
+                  message: expected 0.3.0 or later
+                  reason: FieldValueForbidden
+                  fieldPath: .dashboard.version
                 - rule: "!has(self.site) || !has(oldSelf.site) || self.site.name == oldSelf.site.name"
                   message: "it cannot change: this may be the manifest of the other site"
                   reason: FieldValueForbidden
@@ -5266,6 +5286,10 @@ spec:
                       message: labels select the pods of a component; add more of them under `pod.labels`
                       reason: FieldValueForbidden
                       fieldPath: .overrides.pod.metadata.labels
+                    - rule: "!has(self.version) || !(self.version.startsWith('0.0.') || self.version.startsWith('0.1.') || self.version.startsWith('0.2.'))"
+                      message: expected 0.3.0 or later
+                      reason: FieldValueForbidden
+                      fieldPath: .version
                   properties:
                     version:
                       type: string
@@ -5708,6 +5732,10 @@ spec:
                       message: labels select the pods of a component; add more of them under `pod.labels`
                       reason: FieldValueForbidden
                       fieldPath: .overrides.pod.metadata.labels
+                    - rule: "!has(self.version) || !(self.version.startsWith('0.0.') || self.version.startsWith('0.1.') || self.version.startsWith('0.2.'))"
+                      message: expected 0.3.0 or later
+                      reason: FieldValueForbidden
+                      fieldPath: .version
                   properties:
                     version:
                       type: string
@@ -6677,6 +6705,10 @@ spec:
                         message: labels select the pods of a component; add more of them under `pod.labels`
                         reason: FieldValueForbidden
                         fieldPath: .overrides.pod.metadata.labels
+                      - rule: "!has(self.version) || !(self.version.startsWith('0.0.') || self.version.startsWith('0.1.') || self.version.startsWith('0.2.'))"
+                        message: expected 0.3.0 or later
+                        reason: FieldValueForbidden
+                        fieldPath: .version
                       - rule: "!has(self.backup) || (has(self.backup.s3.secretName) ? 1 : 0) + (has(self.backup.s3.webIdentity) ? 1 : 0) + (has(self.backup.s3.podIdentity) ? 1 : 0) == 1"
                         message: expected exactly one of `secretName`, `webIdentity` and `podIdentity`
                         reason: FieldValueForbidden
@@ -7729,6 +7761,10 @@ spec:
                   message: each needs `url`, `audience` and a `name` of its own, other than kubernetes
                   reason: FieldValueForbidden
                   fieldPath: .auth.issuers
+                - rule: "!has(self.version) || !(self.version.startsWith('0.0.') || self.version.startsWith('0.1.') || self.version.startsWith('0.2.'))"
+                  message: expected 0.3.0 or later
+                  reason: FieldValueForbidden
+                  fieldPath: .version
                 - rule: (!self.?external.hasValue()||self.?external.?allowUnauthenticated.orValue(false)||((self.?auth.?enabled.orValue(false)&&!self.?auth.?logOnly.orValue(false))||(self.?tls.?clientAuth.orValue('') in ['Required'])))
                   message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `external.allowUnauthenticated`"
                   reason: FieldValueForbidden
@@ -7789,6 +7825,10 @@ spec:
                   message: labels select the pods of a component; add more of them under `pod.labels`
                   reason: FieldValueForbidden
                   fieldPath: .dashboard.overrides.pod.metadata.labels
+                - rule: "!has(self.dashboard) || !has(self.dashboard.version) || !(self.dashboard.version.startsWith('0.0.') || self.dashboard.version.startsWith('0.1.') || self.dashboard.version.startsWith('0.2.'))"
+                  message: expected 0.3.0 or later
+                  reason: FieldValueForbidden
+                  fieldPath: .dashboard.version
                 - rule: "!has(self.site) || !has(oldSelf.site) || self.site.name == oldSelf.site.name"
                   message: "it cannot change: this may be the manifest of the other site"
                   reason: FieldValueForbidden

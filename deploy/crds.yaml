@@ -1101,6 +1101,10 @@ spec:
                       message: labels select the pods of a component; add more of them under `pod.labels`
                       reason: FieldValueForbidden
                       fieldPath: .overrides.pod.metadata.labels
+                    - rule: "!has(self.version) || !(self.version.startsWith('0.0.') || self.version.startsWith('0.1.') || self.version.startsWith('0.2.'))"
+                      message: expected 0.3.0 or later
+                      reason: FieldValueForbidden
+                      fieldPath: .version
                   properties:
                     version:
                       type: string
@@ -1525,6 +1529,10 @@ spec:
                       message: labels select the pods of a component; add more of them under `pod.labels`
                       reason: FieldValueForbidden
                       fieldPath: .overrides.pod.metadata.labels
+                    - rule: "!has(self.version) || !(self.version.startsWith('0.0.') || self.version.startsWith('0.1.') || self.version.startsWith('0.2.'))"
+                      message: expected 0.3.0 or later
+                      reason: FieldValueForbidden
+                      fieldPath: .version
                   properties:
                     version:
                       type: string
@@ -2459,6 +2467,10 @@ spec:
                         message: labels select the pods of a component; add more of them under `pod.labels`
                         reason: FieldValueForbidden
                         fieldPath: .overrides.pod.metadata.labels
+                      - rule: "!has(self.version) || !(self.version.startsWith('0.0.') || self.version.startsWith('0.1.') || self.version.startsWith('0.2.'))"
+                        message: expected 0.3.0 or later
+                        reason: FieldValueForbidden
+                        fieldPath: .version
                       - rule: "!has(self.backup) || (has(self.backup.s3.secretName) ? 1 : 0) + (has(self.backup.s3.webIdentity) ? 1 : 0) + (has(self.backup.s3.podIdentity) ? 1 : 0) == 1"
                         message: expected exactly one of `secretName`, `webIdentity` and `podIdentity`
                         reason: FieldValueForbidden
@@ -3473,6 +3485,10 @@ spec:
                   message: each needs `url`, `audience` and a `name` of its own, other than kubernetes
                   reason: FieldValueForbidden
                   fieldPath: .auth.issuers
+                - rule: "!has(self.version) || !(self.version.startsWith('0.0.') || self.version.startsWith('0.1.') || self.version.startsWith('0.2.'))"
+                  message: expected 0.3.0 or later
+                  reason: FieldValueForbidden
+                  fieldPath: .version
                 - rule: (!self.?external.hasValue()||self.?external.?allowUnauthenticated.orValue(false)||((self.?auth.?enabled.orValue(false)&&!self.?auth.?logOnly.orValue(false))||(self.?tls.?clientAuth.orValue('') in ['Required'])))
                   message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `external.allowUnauthenticated`"
                   reason: FieldValueForbidden
@@ -3533,6 +3549,10 @@ spec:
                   message: labels select the pods of a component; add more of them under `pod.labels`
                   reason: FieldValueForbidden
                   fieldPath: .dashboard.overrides.pod.metadata.labels
+                - rule: "!has(self.dashboard) || !has(self.dashboard.version) || !(self.dashboard.version.startsWith('0.0.') || self.dashboard.version.startsWith('0.1.') || self.dashboard.version.startsWith('0.2.'))"
+                  message: expected 0.3.0 or later
+                  reason: FieldValueForbidden
+                  fieldPath: .dashboard.version
                 - rule: "!has(self.site) || !has(oldSelf.site) || self.site.name == oldSelf.site.name"
                   message: "it cannot change: this may be the manifest of the other site"
                   reason: FieldValueForbidden
@@ -5267,6 +5287,10 @@ spec:
                       message: labels select the pods of a component; add more of them under `pod.labels`
                       reason: FieldValueForbidden
                       fieldPath: .overrides.pod.metadata.labels
+                    - rule: "!has(self.version) || !(self.version.startsWith('0.0.') || self.version.startsWith('0.1.') || self.version.startsWith('0.2.'))"
+                      message: expected 0.3.0 or later
+                      reason: FieldValueForbidden
+                      fieldPath: .version
                   properties:
                     version:
                       type: string
@@ -5709,6 +5733,10 @@ spec:
                       message: labels select the pods of a component; add more of them under `pod.labels`
                       reason: FieldValueForbidden
                       fieldPath: .overrides.pod.metadata.labels
+                    - rule: "!has(self.version) || !(self.version.startsWith('0.0.') || self.version.startsWith('0.1.') || self.version.startsWith('0.2.'))"
+                      message: expected 0.3.0 or later
+                      reason: FieldValueForbidden
+                      fieldPath: .version
                   properties:
                     version:
                       type: string
@@ -6678,6 +6706,10 @@ spec:
                         message: labels select the pods of a component; add more of them under `pod.labels`
                         reason: FieldValueForbidden
                         fieldPath: .overrides.pod.metadata.labels
+                      - rule: "!has(self.version) || !(self.version.startsWith('0.0.') || self.version.startsWith('0.1.') || self.version.startsWith('0.2.'))"
+                        message: expected 0.3.0 or later
+                        reason: FieldValueForbidden
+                        fieldPath: .version
                       - rule: "!has(self.backup) || (has(self.backup.s3.secretName) ? 1 : 0) + (has(self.backup.s3.webIdentity) ? 1 : 0) + (has(self.backup.s3.podIdentity) ? 1 : 0) == 1"
                         message: expected exactly one of `secretName`, `webIdentity` and `podIdentity`
                         reason: FieldValueForbidden
@@ -7730,6 +7762,10 @@ spec:
                   message: each needs `url`, `audience` and a `name` of its own, other than kubernetes
                   reason: FieldValueForbidden
                   fieldPath: .auth.issuers
+                - rule: "!has(self.version) || !(self.version.startsWith('0.0.') || self.version.startsWith('0.1.') || self.version.startsWith('0.2.'))"
+                  message: expected 0.3.0 or later
+                  reason: FieldValueForbidden
+                  fieldPath: .version
                 - rule: (!self.?external.hasValue()||self.?external.?allowUnauthenticated.orValue(false)||((self.?auth.?enabled.orValue(false)&&!self.?auth.?logOnly.orValue(false))||(self.?tls.?clientAuth.orValue('') in ['Required'])))
                   message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `external.allowUnauthenticated`"
                   reason: FieldValueForbidden
@@ -7790,6 +7826,10 @@ spec:
                   message: labels select the pods of a component; add more of them under `pod.labels`
                   reason: FieldValueForbidden
                   fieldPath: .dashboard.overrides.pod.metadata.labels
+                - rule: "!has(self.dashboard) || !has(self.dashboard.version) || !(self.dashboard.version.startsWith('0.0.') || self.dashboard.version.startsWith('0.1.') || self.dashboard.version.startsWith('0.2.'))"
+                  message: expected 0.3.0 or later
+                  reason: FieldValueForbidden
+                  fieldPath: .dashboard.version
                 - rule: "!has(self.site) || !has(oldSelf.site) || self.site.name == oldSelf.site.name"
                   message: "it cannot change: this may be the manifest of the other site"
                   reason: FieldValueForbidden
@@ -8843,6 +8883,10 @@ spec:
                   message: labels select the pods of a component; add more of them under `pod.labels`
                   reason: FieldValueForbidden
                   fieldPath: .overrides.pod.metadata.labels
+                - rule: "!has(self.version) || !(self.version.startsWith('0.0.') || self.version.startsWith('0.1.') || self.version.startsWith('0.2.'))"
+                  message: expected 0.3.0 or later
+                  reason: FieldValueForbidden
+                  fieldPath: .version
                 - rule: self.tls.mode == 'Disabled' || self.tls.issuer.type == 'Secret' && has(self.tls.issuer.secretName) && has(self.tls.serverName)
                   message: "only a RocketMQCluster gets certificates issued: set `tls` there, or set `issuer.type: Secret`, `issuer.secretName` and `serverName`"
                   reason: FieldValueForbidden
@@ -9670,6 +9714,10 @@ spec:
                   message: labels select the pods of a component; add more of them under `pod.labels`
                   reason: FieldValueForbidden
                   fieldPath: .overrides.pod.metadata.labels
+                - rule: "!has(self.version) || !(self.version.startsWith('0.0.') || self.version.startsWith('0.1.') || self.version.startsWith('0.2.'))"
+                  message: expected 0.3.0 or later
+                  reason: FieldValueForbidden
+                  fieldPath: .version
                 - rule: self.tls.mode == 'Disabled' || self.tls.issuer.type == 'Secret' && has(self.tls.issuer.secretName) && has(self.tls.serverName)
                   message: "only a RocketMQCluster gets certificates issued: set `tls` there, or set `issuer.type: Secret`, `issuer.secretName` and `serverName`"
                   reason: FieldValueForbidden
@@ -10472,6 +10520,10 @@ spec:
                   message: labels select the pods of a component; add more of them under `pod.labels`
                   reason: FieldValueForbidden
                   fieldPath: .overrides.pod.metadata.labels
+                - rule: "!has(self.version) || !(self.version.startsWith('0.0.') || self.version.startsWith('0.1.') || self.version.startsWith('0.2.'))"
+                  message: expected 0.3.0 or later
+                  reason: FieldValueForbidden
+                  fieldPath: .version
                 - rule: self.tls.mode == 'Disabled' || self.tls.issuer.type == 'Secret' && has(self.tls.issuer.secretName) && has(self.tls.serverName)
                   message: "only a RocketMQCluster gets certificates issued: set `tls` there, or set `issuer.type: Secret`, `issuer.secretName` and `serverName`"
                   reason: FieldValueForbidden
@@ -11327,6 +11379,10 @@ spec:
                   message: labels select the pods of a component; add more of them under `pod.labels`
                   reason: FieldValueForbidden
                   fieldPath: .overrides.pod.metadata.labels
+                - rule: "!has(self.version) || !(self.version.startsWith('0.0.') || self.version.startsWith('0.1.') || self.version.startsWith('0.2.'))"
+                  message: expected 0.3.0 or later
+                  reason: FieldValueForbidden
+                  fieldPath: .version
                 - rule: self.tls.mode == 'Disabled' || self.tls.issuer.type == 'Secret' && has(self.tls.issuer.secretName) && has(self.tls.serverName)
                   message: "only a RocketMQCluster gets certificates issued: set `tls` there, or set `issuer.type: Secret`, `issuer.secretName` and `serverName`"
                   reason: FieldValueForbidden
@@ -12905,6 +12961,10 @@ spec:
                   message: labels select the pods of a component; add more of them under `pod.labels`
                   reason: FieldValueForbidden
                   fieldPath: .overrides.pod.metadata.labels
+                - rule: "!has(self.version) || !(self.version.startsWith('0.0.') || self.version.startsWith('0.1.') || self.version.startsWith('0.2.'))"
+                  message: expected 0.3.0 or later
+                  reason: FieldValueForbidden
+                  fieldPath: .version
                 - rule: "!has(self.backup) || (has(self.backup.s3.secretName) ? 1 : 0) + (has(self.backup.s3.webIdentity) ? 1 : 0) + (has(self.backup.s3.podIdentity) ? 1 : 0) == 1"
                   message: expected exactly one of `secretName`, `webIdentity` and `podIdentity`
                   reason: FieldValueForbidden
@@ -15085,6 +15145,10 @@ spec:
                   message: labels select the pods of a component; add more of them under `pod.labels`
                   reason: FieldValueForbidden
                   fieldPath: .overrides.pod.metadata.labels
+                - rule: "!has(self.version) || !(self.version.startsWith('0.0.') || self.version.startsWith('0.1.') || self.version.startsWith('0.2.'))"
+                  message: expected 0.3.0 or later
+                  reason: FieldValueForbidden
+                  fieldPath: .version
                 - rule: "!has(self.backup) || (has(self.backup.s3.secretName) ? 1 : 0) + (has(self.backup.s3.webIdentity) ? 1 : 0) + (has(self.backup.s3.podIdentity) ? 1 : 0) == 1"
                   message: expected exactly one of `secretName`, `webIdentity` and `podIdentity`
                   reason: FieldValueForbidden
@@ -16591,6 +16655,10 @@ spec:
                   message: labels select the pods of a component; add more of them under `pod.labels`
                   reason: FieldValueForbidden
                   fieldPath: .overrides.pod.metadata.labels
+                - rule: "!has(self.version) || !(self.version.startsWith('0.0.') || self.version.startsWith('0.1.') || self.version.startsWith('0.2.'))"
+                  message: expected 0.3.0 or later
+                  reason: FieldValueForbidden
+                  fieldPath: .version
                 - rule: "[oldSelf.orValue(self), self].map(s, (!((s.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?grpc.?route.hasValue())||s.?listeners.?grpc.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required'])))) != [oldSelf.hasValue(), false]"
                   optionalOldSelf: true
                   message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `listeners.grpc.allowUnauthenticated`"
@@ -17572,6 +17640,10 @@ spec:
                   message: labels select the pods of a component; add more of them under `pod.labels`
                   reason: FieldValueForbidden
                   fieldPath: .overrides.pod.metadata.labels
+                - rule: "!has(self.version) || !(self.version.startsWith('0.0.') || self.version.startsWith('0.1.') || self.version.startsWith('0.2.'))"
+                  message: expected 0.3.0 or later
+                  reason: FieldValueForbidden
+                  fieldPath: .version
                 - rule: "[oldSelf.orValue(self), self].map(s, (!((s.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?grpc.?route.hasValue())||s.?listeners.?grpc.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required'])))) != [oldSelf.hasValue(), false]"
                   optionalOldSelf: true
                   message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `listeners.grpc.allowUnauthenticated`"

@@ -63,10 +63,10 @@ describe('what a manifest asks of this machine', () => {
 
   test.each([
     [
-      'version: 0.1.0',
-      [`The manifest names version 0.1.0; a local cluster runs this gantry, ${ownVersion()}`],
+      'version: 0.3.0',
+      [`The manifest names version 0.3.0; a local cluster runs this gantry, ${ownVersion()}`],
     ],
-    ['image: gantry:0.1.0', []],
+    ['image: gantry:0.3.0', []],
   ])('a cluster with "%s" starts again with its addresses and data', async (field, notes) => {
     const text = QUICKSTART.replace('spec:', `spec:\n  ${field}`);
     const before = await started(text);

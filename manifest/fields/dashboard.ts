@@ -3,7 +3,7 @@ import Type, { type Static } from 'typebox';
 import { block, templateFields } from '../schema/block.ts';
 import type { Rule } from '../schema/rule.ts';
 import { dnsName, textMap } from '../schema/scalars.ts';
-import { imageFields } from './image.ts';
+import { imageFields, versionRule } from './image.ts';
 import { overridesBlock, podBlock } from './pod.ts';
 import { probesBlock } from './probes.ts';
 import { configField, overrideRules, type ReservedKeys } from './role-config.ts';
@@ -196,6 +196,7 @@ const ownRules: readonly Rule<DashboardSpec>[] = [
     stated: `these options are rendered from the spec, so leave them out: ${Object.keys(RESERVED).join(', ')}`,
   },
   ...overrideRules<DashboardSpec>(),
+  versionRule,
 ];
 
 export const dashboardRules: readonly Rule<WithDashboard>[] = ownRules.map((rule) => {

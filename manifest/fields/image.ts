@@ -1,5 +1,6 @@
 /** Image and version: fields directly in the spec of every component. */
 import Type, { type Static, type TObject } from 'typebox';
+import type { Rule } from '../schema/rule.ts';
 import { oneOf } from '../schema/scalars.ts';
 
 export const imageFields = {
@@ -24,3 +25,13 @@ export const imageFields = {
 };
 
 export type ImageSpec = Static<TObject<typeof imageFields>>;
+
+const REFUSED_VERSIONS = ['0.0.', '0.1.', '0.2.'];
+
+export const versionRule: Rule<{ readonly version?: string | undefined }> = {
+  path: 'spec.version',
+  // The API server would refuse `matches` as too costly, because the text has no maximum length.
+  cel: `!has(self.version) || !(${REFUSED_VERSIONS.map((start) => `self.version.startsWith('${start}')`).join(' || ')})`,
+  holds: ({ spec }) => !REFUSED_VERSIONS.some((start) => spec.version?.startsWith(start)),
+  message: 'expected 0.3.0 or later',
+};

@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { authRule, authTransition } from '../fields/access.ts';
 import { backupsUnimplemented } from '../fields/backup.ts';
 import { bucketRules } from '../fields/bucket.ts';
+import { versionRule } from '../fields/image.ts';
 import { overrideRules, type ReservedKeys, reservedRule } from '../fields/role-config.ts';
 import {
   operatorOnly,
@@ -196,6 +197,7 @@ export const brokerSetRules: readonly Rule<BrokerSetSpec>[] = [
   ...dledgerRules,
   ...Object.entries(reservedBrokerKeys).map(([key, why]) => reservedRule<BrokerSetSpec>(key, why)),
   ...overrideRules<BrokerSetSpec>(),
+  versionRule,
   ...bucketRules<BrokerSetSpec>(),
   ...serverTlsRules<BrokerSetSpec>(),
   authRule<BrokerSetSpec>(),

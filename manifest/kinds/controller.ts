@@ -2,7 +2,7 @@
 
 import Type, { type Static } from 'typebox';
 import { authBlock, authRule } from '../fields/access.ts';
-import { imageFields } from '../fields/image.ts';
+import { imageFields, versionRule } from '../fields/image.ts';
 import { manifestOf } from '../fields/metadata.ts';
 import { recoveryBlock } from '../fields/operations.ts';
 import { spreadBlock } from '../fields/placement.ts';
@@ -100,6 +100,7 @@ export const controllerRules: readonly Rule<ControllerSpec>[] = [
     reservedRule<ControllerSpec>(key, why),
   ),
   ...overrideRules<ControllerSpec>(),
+  versionRule,
   ...serverTlsRules<ControllerSpec>(),
   authRule<ControllerSpec>(),
 ];

@@ -5,7 +5,7 @@
 import Type, { type Static } from 'typebox';
 import { authBlock, authRule } from '../fields/access.ts';
 import { nameServerExternalBlock } from '../fields/external.ts';
-import { imageFields } from '../fields/image.ts';
+import { imageFields, versionRule } from '../fields/image.ts';
 import { manifestOf } from '../fields/metadata.ts';
 import { recoveryBlock } from '../fields/operations.ts';
 import { spreadBlock } from '../fields/placement.ts';
@@ -71,6 +71,7 @@ export const nameServerRules: readonly Rule<NameServerSpec>[] = [
     reservedRule<NameServerSpec>(key, why),
   ),
   ...overrideRules<NameServerSpec>(),
+  versionRule,
   ...serverTlsRules<NameServerSpec>(),
   authRule<NameServerSpec>(),
 ];

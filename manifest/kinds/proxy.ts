@@ -3,7 +3,7 @@
 import Type, { type Static } from 'typebox';
 import { authBlock, authRule } from '../fields/access.ts';
 import { clusterReference } from '../fields/cluster-reference.ts';
-import { imageFields } from '../fields/image.ts';
+import { imageFields, versionRule } from '../fields/image.ts';
 import { manifestOf } from '../fields/metadata.ts';
 import { overridesBlock, podBlock } from '../fields/pod.ts';
 import { probesBlock } from '../fields/probes.ts';
@@ -237,6 +237,7 @@ export const proxyRules: readonly Rule<ProxySpec>[] = [
   authRule<ProxySpec>(),
   ...Object.entries(reservedProxyKeys).map(([key, why]) => reservedRule<ProxySpec>(key, why)),
   ...overrideRules<ProxySpec>(),
+  versionRule,
 ];
 
 export const proxyAdmissions = LISTENERS.flatMap((name) => listenerGuards(proxyListener(name)));

@@ -11,7 +11,7 @@ import { bucketRules } from '../fields/bucket.ts';
 import { dashboardBlock, dashboardRules } from '../fields/dashboard.ts';
 import { encryptionBlock } from '../fields/encryption.ts';
 import { clusterExternalBlock, externalRules } from '../fields/external.ts';
-import { imageFields } from '../fields/image.ts';
+import { imageFields, versionRule } from '../fields/image.ts';
 import { manifestOf } from '../fields/metadata.ts';
 import { monitoringBlock } from '../fields/monitoring.ts';
 import {
@@ -178,6 +178,7 @@ export const clusterRules: readonly Rule<ClusterSpec>[] = [
       ),
     message: `each needs \`url\`, \`audience\` and a \`name\` of its own, other than ${KUBERNETES_ISSUER}`,
   },
+  versionRule,
   ...externalRules,
   ...siteRules,
   ...dashboardRules,

@@ -187,13 +187,10 @@ function heartbeatsOf({ config }: BrokerSetSpec, timeoutMs = HEARTBEAT.timeoutMs
 /** Sets no group address in the mode `PodIP`, because clients may be unable to resolve names. */
 function groupAddressOf({ metadata, spec }: BrokerSet, group: string): Record<string, string> {
   if (spec.advertise.mode === 'PodIP') return {};
-  // Brokers of version 0.1 refuse to start if `groupReconnectMillis` is set.
-  const isOld = [spec.version, spec.image].some((text) => /(?:^|:)0\.1\./.test(text ?? ''));
-  const reconnects = spec.advertise.target === 'Master' && !isOld;
   return {
     groupAddress: `${masterServiceName(group)}.${metadata.namespace}.svc:${GROUP_PORT}`,
     groupListenPort: String(GROUP_PORT),
-    ...(reconnects && { groupReconnectMillis: String(RECONNECT_MS) }),
+    ...(spec.advertise.target === 'Master' && { groupReconnectMillis: String(RECONNECT_MS) }),
   };
 }
 

@@ -10,7 +10,6 @@
 import {
   AdminError,
   applyPromotion,
-  canaryRemovalOf,
   judgeSite,
   readSiteGroups,
   type SiteConnection,
@@ -164,11 +163,7 @@ export const CALLS = {
   }),
   findGroup: asks(async ({ admin }, address: string, group: string) => {
     const found = (await admin.groupConfigs(address)).find(({ groupName }) => groupName === group);
-    if (found === undefined) return NONE;
-    const ignoresCanary =
-      Object.keys(canaryRemovalOf(found.attributes.keys())).length > 0 &&
-      (await admin.groups.findCanaryState(address, group)) === undefined;
-    return { ...groupSettingsOf(found), ...(ignoresCanary && { ignoresCanary }) };
+    return found === undefined ? NONE : groupSettingsOf(found);
   }),
   /** Creates or changes a group; settings that `GroupSettings` does not name keep their values. */
   putGroup: changes(async ({ admin }, address: string, group: facts.GroupSettings) => {
@@ -203,7 +198,6 @@ export const CALLS = {
     if (known.includes(group)) await users.forgetBrokerGroup(address, group);
   }),
 
-  /** Lists the tenants. Brokers of older versions have no tenants. */
   tenants: asks(({ users }, address: string) => users.tenants(address)),
   tenantUse: asks(({ users }, address: string) => users.tenantUse(address)),
   putTenant: changes(({ users }, address: string, tenant: TenantChange & { name: string }) =>

@@ -137,8 +137,6 @@ export interface GroupSettings {
   readonly retryPauses?: RetryPauses;
   /** In a write, an undefined value removes the attribute. Attributes that are not listed stay. */
   readonly attributes?: Readonly<Record<string, string | undefined>>;
-  /** Set in results if the broker was downgraded to a version that ignores its canary attributes. */
-  readonly ignoresCanary?: true;
 }
 
 /** Pauses between retries, in milliseconds: either a list, or an exponential backoff. */

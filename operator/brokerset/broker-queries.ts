@@ -164,7 +164,7 @@ export async function queryBroker(
   const settings = await access.brokerConfig(address, signal);
   const site =
     brokerSet.spec.site === undefined ? 'none' : await access.siteOfBroker(address, signal);
-  // Older brokers report this number only in the status of their site.
+  // A broker omits this number while it is zero. It counts as zero only if the site's status is known.
   const lostMessages = facts.lostMessages ?? (site && lostAt(site));
   return {
     ...broker,

@@ -75,12 +75,10 @@ describe('the Service of a group', () => {
   });
 
   test.each([
-    [{ version: '0.2.0' }, '20000'],
-    [{ version: '0.1.0' }, undefined],
-    [{ image: 'gantry:0.1.0' }, undefined],
-    [{ version: '0.2.0', image: 'gantry:0.1.0' }, undefined],
-  ])('with %o comes with groupReconnectMillis=%s', (spec, value) => {
-    const [shape] = reconciled([{}], { advertise: { target: 'Master' }, ...spec }).groups;
+    ['Master', '20000'],
+    ['AnyBroker', undefined],
+  ])('with the target %s comes with groupReconnectMillis=%s', (target, value) => {
+    const [shape] = reconciled([{}], { advertise: { target } }).groups;
     expect(shape?.properties['groupReconnectMillis']).toBe(value);
   });
 

@@ -46,7 +46,6 @@ import { type Plan, plan } from './plan.ts';
 import { withFollowedGroups } from './scaling/following.ts';
 import { FOLLOW_SITE } from './site.ts';
 import { statusOf } from './status.ts';
-import { findTieringHold } from './tiering/guard.ts';
 
 /** How often to check whether consumers have read a group whose removal is blocked. */
 const BLOCKED_MS = 10_000;
@@ -139,9 +138,7 @@ const kind: WorkloadKind<LiveBrokerSet, BrokerSet, Observed, Plan, Action, Broke
     const read = readObject('BrokerSet', object);
     const isDeleting = object.metadata.deletionTimestamp !== undefined;
     if (!('manifest' in read)) return read;
-    const hold =
-      findTieringHold(read.manifest, object.status) ??
-      (isDeleting ? undefined : findRestoreHold(read.manifest, object.status));
+    const hold = isDeleting ? undefined : findRestoreHold(read.manifest, object.status);
     if (hold !== undefined) return hold;
     const manifest = withFollowedGroups(
       withRestoredGroups(read.manifest, object.status),

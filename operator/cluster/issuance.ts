@@ -3,7 +3,7 @@
  * last certificate is valid. `Issuing` shows a refusal. Only the CertificateRequest shows a pending
  * request.
  */
-import { type Context, KubeError, type KubeObject, keyOf, resources } from '../kube/mod.ts';
+import { type Context, type KubeObject, keyOf, resources } from '../kube/mod.ts';
 import { type AddOnCondition, currentConditions, wordsOf } from '../workload/add-on-conditions.ts';
 import type { Stalled } from './plan.ts';
 
@@ -67,13 +67,7 @@ async function explain(certificate: Live, own: AddOnCondition, context: Context)
   return `CertificateRequest ${request.metadata.name} waits for ${awaited}`;
 }
 
-async function findRequest(certificate: Live, { client }: Context): Promise<Live | undefined> {
+function findRequest(certificate: Live, { client }: Context): Promise<Live | undefined> {
   const name = `${certificate.metadata.name}-${(certificate.status?.revision ?? 0) + 1}`;
-  try {
-    return await client.find<Live>(resources.certificateRequests, { ...keyOf(certificate), name });
-  } catch (error) {
-    // The Role of an older operator version lacks this permission.
-    if (error instanceof KubeError && error.status === 403) return undefined;
-    throw error;
-  }
+  return client.find<Live>(resources.certificateRequests, { ...keyOf(certificate), name });
 }

@@ -275,8 +275,7 @@ test.each([
   expect(await stalledAfter(11)).toContain(words);
   const { client } = world.context;
   const find = client.find.bind(client);
-  const error = new KubeError('no right', { status: 403, reason: '' });
-  client.find = (one, key) => (one.kind === kind ? Promise.reject(error) : find(one, key));
+  client.find = (one, key) => (one.kind === kind ? Promise.resolve(undefined) : find(one, key));
   expect(await stalledAfter(11)).toContain('kubectl describe certificaterequest');
 });
 

@@ -120,7 +120,7 @@ test('each server gets its identity with its version, and refuses strangers once
   expect(JSON.stringify(components())).not.toMatch(/autoCreate|"enabled"/);
 });
 
-test.each([{ version: '0.3.0' }, { version: '0.2.0' }, { image: 'r:5000/gantry:0.3.0' }])(
+test.each([{ version: '0.3.0' }, { image: 'r:5000/gantry:0.3.0' }])(
   'brokers with %j stay as they are and are served, and so is a set that joins them',
   async (pin) => {
     await upgrade({ brokerSets: [{ ...MAIN, ...pin }] });

@@ -82,14 +82,3 @@ test('a wrong expression shows in the status, and does not end the running canar
     message: expect.stringContaining('spec.canary.messages is not valid'),
   });
 });
-
-test('after a rollback, a broker is not asked to change the canary that it ignores', async () => {
-  await become({ canary });
-  for (const group of onBrokers()) Object.assign(group ?? {}, { ignoresCanary: true });
-  await settle();
-  expect(stall()).toMatchObject({ message: expect.stringContaining('has no effect on') });
-  for (const group of await become({ retry: { maxTimes: 3 } })) {
-    expect([group?.retryTimesMax, group?.attributes]).toEqual([3, undefined]);
-  }
-  expect(world.condition('consumerGroups', 'billing', 'Ready')).toMatchObject({ status: 'True' });
-});

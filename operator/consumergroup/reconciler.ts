@@ -19,7 +19,7 @@ import { act } from '../topics-and-groups/act.ts';
 import { signedInFor } from '../topics-and-groups/cluster-view.ts';
 import { followsOf } from '../topics-and-groups/duplicates.ts';
 import { type EntityKind, isClaimed, type LiveEntity } from '../topics-and-groups/kind.ts';
-import { type BrokerView, observeEntity, type Wanted } from '../topics-and-groups/observe.ts';
+import { observeEntity, type Wanted } from '../topics-and-groups/observe.ts';
 import { planEntity } from '../topics-and-groups/plan.ts';
 import { type Scope, whyForeign, whyUnreadable } from '../topics-and-groups/scope.ts';
 import {
@@ -61,7 +61,7 @@ async function reconcile(object: LiveEntity, context: Context): Promise<Outcome>
     differences,
   });
   const refusals = await act({ kind, object, name, cluster, context }, plan.actions);
-  const problem = 'manifest' in read ? findCanaryStall(read.manifest, observed.brokers) : undefined;
+  const problem = 'manifest' in read ? findCanaryStall(read.manifest) : undefined;
   const said = withProblem(withRefusals(plan, refusals), problem);
   if (said.conditions.length > 0) {
     const isOurs =
@@ -86,17 +86,9 @@ function wantedOf({ metadata }: LiveEntity, group: ConsumerGroup): Wanted {
   return { name, clusterRef, brokerSets: [], deletionPolicy, whyOutside };
 }
 
-function findCanaryStall(
-  { spec: { canary } }: ConsumerGroup,
-  brokers: readonly BrokerView<GroupSettings>[],
-): Stall | undefined {
-  const invalid = whyInvalid(canary);
-  if (invalid !== undefined) return { reason: 'InvalidSpec', message: invalid };
-  const older = brokers.filter(({ found }) => typeof found === 'object' && found.ignoresCanary);
-  if (canary === undefined || older.length === 0) return undefined;
-  const names = older.map(({ group }) => group).join(', ');
-  const message = `spec.canary has no effect on ${names}: that version of Gantry has no canaries`;
-  return { reason: 'InvalidConfig', message };
+function findCanaryStall({ spec }: ConsumerGroup): Stall | undefined {
+  const message = whyInvalid(spec.canary);
+  return message === undefined ? undefined : { reason: 'InvalidSpec', message };
 }
 
 function requireManifest(read: ReturnType<typeof readObject<'ConsumerGroup'>>): ConsumerGroup {

@@ -34,9 +34,9 @@ export function whyInvalid(canary: CanarySpec): string | undefined {
   return problem && `spec.canary.${problem}`;
 }
 
-/** The canary attributes to write. None if the broker ignores canaries, or if the rule is invalid. */
+/** The canary attributes to write. None if the rule is invalid. */
 function canaryChangesOf(canary: CanarySpec, present: GroupSettings | undefined) {
-  if (present?.ignoresCanary || whyInvalid(canary) !== undefined) return {};
+  if (whyInvalid(canary) !== undefined) return {};
   if (canary !== undefined) return canaryAttributesOf(ruleOf(canary));
   return canaryRemovalOf(Object.keys(present?.attributes ?? {}));
 }

@@ -62,7 +62,7 @@ test('the objects come and go with the field, and the password stays', async () 
 
 test.each([
   [{}, true],
-  [{ version: '0.2.0' }, false],
+  [{ version: '0.3.0' }, false],
   [{ image: 'example.com/gantry:any' }, false],
 ])('with %j, the pod gets only the hash of the password: %s', async (dashboard, isHashed) => {
   await putCluster({ dashboard });

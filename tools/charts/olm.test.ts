@@ -51,9 +51,9 @@ test('the operator acts in the namespaces that OLM chooses, and its lease is in 
   expect(names).not.toContain('leaseNamespace');
 });
 
-test('an installation of 0.1.0 is upgraded to it', () => {
+test('an installation of 0.3.0 is upgraded to it', () => {
   expect(spec.version).toBe(ownVersion());
   expect(spec.replaces).toMatch(/^gantry-operator\.v\d+\.\d+\.\d+$/);
   expect(spec.replaces).not.toBe(`gantry-operator.v${spec.version}`);
-  expect(metadata.annotations['olm.skipRange']).toBe(`>=0.1.0 <${spec.version}`);
+  expect(metadata.annotations['olm.skipRange']).toBe(`>=0.3.0 <${spec.version}`);
 });

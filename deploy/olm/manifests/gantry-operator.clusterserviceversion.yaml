@@ -274,7 +274,7 @@ metadata:
     categories: Streaming & Messaging
     containerImage: gantry:0.4.0
     description: Runs messaging clusters that speak Apache RocketMQ 5's protocols, and keeps them as declared.
-    olm.skipRange: ">=0.1.0 <0.4.0"
+    olm.skipRange: ">=0.3.0 <0.4.0"
     operatorframework.io/suggested-namespace: gantry-system
 spec:
   displayName: Gantry

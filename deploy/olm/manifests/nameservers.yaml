@@ -550,6 +550,10 @@ spec:
                   message: labels select the pods of a component; add more of them under `pod.labels`
                   reason: FieldValueForbidden
                   fieldPath: .overrides.pod.metadata.labels
+                - rule: "!has(self.version) || !(self.version.startsWith('0.0.') || self.version.startsWith('0.1.') || self.version.startsWith('0.2.'))"
+                  message: expected 0.3.0 or later
+                  reason: FieldValueForbidden
+                  fieldPath: .version
                 - rule: self.tls.mode == 'Disabled' || self.tls.issuer.type == 'Secret' && has(self.tls.issuer.secretName) && has(self.tls.serverName)
                   message: "only a RocketMQCluster gets certificates issued: set `tls` there, or set `issuer.type: Secret`, `issuer.secretName` and `serverName`"
                   reason: FieldValueForbidden
@@ -1377,6 +1381,10 @@ spec:
                   message: labels select the pods of a component; add more of them under `pod.labels`
                   reason: FieldValueForbidden
                   fieldPath: .overrides.pod.metadata.labels
+                - rule: "!has(self.version) || !(self.version.startsWith('0.0.') || self.version.startsWith('0.1.') || self.version.startsWith('0.2.'))"
+                  message: expected 0.3.0 or later
+                  reason: FieldValueForbidden
+                  fieldPath: .version
                 - rule: self.tls.mode == 'Disabled' || self.tls.issuer.type == 'Secret' && has(self.tls.issuer.secretName) && has(self.tls.serverName)
                   message: "only a RocketMQCluster gets certificates issued: set `tls` there, or set `issuer.type: Secret`, `issuer.secretName` and `serverName`"
                   reason: FieldValueForbidden

@@ -72,7 +72,7 @@ test('a version that lacks tiered storage is refused, and the bucket can be swit
     const { tiering, ...without } = TIERED;
     it.spec = { ...TIERED, version: '0.2.0' };
     await it.scale(1);
-    expect(it.said('Stalled')).toContain('does not know tiered');
+    expect(it.said('Stalled')).toContain('spec.version: expected 0.3.0 or later');
     expect(it.fileOf('it-0')).toBe(file);
     it.spec = { ...TIERED, tiering: { ...tiering, discard: true } };
     await it.scale(1);

@@ -114,7 +114,7 @@ describe('a cluster', () => {
   test('gives a new version to one component after another', async () => {
     await world.awaitReady('rocketmqclusters', 'orders');
     const since = world.proxy.mutations.length;
-    await world.patch('rocketmqclusters', 'orders', { spec: { version: '0.1.1' } });
+    await world.patch('rocketmqclusters', 'orders', { spec: { version: '0.3.1' } });
     await world.awaitCondition('rocketmqclusters', 'orders', {
       type: 'Reconciling',
       reason: 'Upgrading',
@@ -132,14 +132,14 @@ describe('a cluster', () => {
       'PATCH brokersets/orders-main',
       'PATCH brokersets/orders-more',
     ]);
-    expect(await versionOf('nameservers', 'orders')).toBe('0.1.1');
-    expect(await versionOf('brokersets', 'orders-more')).toBe('0.1.1');
+    expect(await versionOf('nameservers', 'orders')).toBe('0.3.1');
+    expect(await versionOf('brokersets', 'orders-more')).toBe('0.3.1');
     const { status } = await world.require('rocketmqclusters', 'orders');
-    expect(status).toMatchObject({ version: '0.1.1', phase: 'Ready' });
+    expect(status).toMatchObject({ version: '0.3.1', phase: 'Ready' });
   });
 
   test('loses a set that left its spec', async () => {
-    await world.server.apply(manifest(`  version: 0.1.1\n  brokerSets: [${MAIN}]`));
+    await world.server.apply(manifest(`  version: 0.3.1\n  brokerSets: [${MAIN}]`));
     await world.approve('rocketmqclusters', 'orders');
     await gone('brokersets', 'orders-more');
     const status = async () => (await world.require('rocketmqclusters', 'orders'))['status'];

@@ -30,7 +30,7 @@ kind: RocketMQCluster
 metadata: { name: ${name}, namespace: default }
 spec:
   auth: { enabled: false }
-  version: 0.0.9
+  version: 0.3.1
   nameServer: { replicas: 1 }
   brokerSets: [{ name: main, replicas: 1, durability: Async, update: { settle: 1s } }]
 `);
@@ -44,7 +44,7 @@ afterAll(() => world[Symbol.asyncDispose]());
 async function upgradeOperator(options: object): Promise<OperatorProcess> {
   for (const plural of ['nameservers', 'brokersets'] as const) {
     for (const { metadata } of await world.list(plural)) {
-      const status = { renderedBy: { operator: '0.0.9' } };
+      const status = { renderedBy: { operator: '0.3.1' } };
       await world.patch(plural, `${metadata.name}/status`, { status });
     }
   }
@@ -95,5 +95,5 @@ test('other templates wait, and then replace one pod of all clusters at a time',
   await awaitRenewed();
   expect(fewest()).toBeGreaterThanOrEqual(before.length - 1);
   const images = (await pods()).map(({ spec }) => spec.containers[0].image as string);
-  expect(images).toEqual(before.map(() => `${MIRROR}:0.0.9`));
+  expect(images).toEqual(before.map(() => `${MIRROR}:0.3.1`));
 }, 900_000);

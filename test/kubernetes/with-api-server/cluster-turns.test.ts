@@ -9,7 +9,7 @@ import { World } from '../world.ts';
 /** In alphabetical order, in which clusters take turns. */
 const NAMES = Array.from({ length: isSearch ? 20 : 3 }, (_, index) => `c${10 + index}`);
 const TIMEOUT_MS = isSearch ? 1_800_000 : 900_000;
-const OLD = '0.0.9';
+const OLD = '0.3.1';
 
 let world: World;
 

@@ -44,7 +44,9 @@ const oneOf = (...values: unknown[]): fc.Arbitrary<unknown> => fc.constantFrom(.
 const keys = [...new Set(Object.values(kinds).flatMap(({ rules }) => rules))]
   .map(({ path }) => /^spec\.config\.(.*)$/.exec(path)?.[1] ?? 'maxMessageSize')
   .concat('sendMessageThreadPoolNums');
+const version = oneOf('0.2.9', '0.3.0', '0.10.0', '1.0.0');
 const shared = {
+  version,
   config: fc.dictionary(fc.constantFrom(...new Set(keys)), fc.constant('1'), { maxKeys: 3 }),
   overrides: oneOf(
     {},
@@ -131,8 +133,10 @@ const specs: Readonly<Record<KindName, fc.Arbitrary<object>>> = {
       nameServer: fc.oneof(ofComponent, oneOf({ external: {} })),
       controller: ofComponent,
       proxy: ofComponent,
+      version,
       ...buckets,
       dashboard: some({
+        version,
         ingress: oneOf({ host: 'a' }),
         route: oneOf({ gateway, host: 'a' }),
         publicUrl: oneOf('https://a'),

@@ -1319,6 +1319,10 @@ spec:
                   message: labels select the pods of a component; add more of them under `pod.labels`
                   reason: FieldValueForbidden
                   fieldPath: .overrides.pod.metadata.labels
+                - rule: "!has(self.version) || !(self.version.startsWith('0.0.') || self.version.startsWith('0.1.') || self.version.startsWith('0.2.'))"
+                  message: expected 0.3.0 or later
+                  reason: FieldValueForbidden
+                  fieldPath: .version
                 - rule: "!has(self.backup) || (has(self.backup.s3.secretName) ? 1 : 0) + (has(self.backup.s3.webIdentity) ? 1 : 0) + (has(self.backup.s3.podIdentity) ? 1 : 0) == 1"
                   message: expected exactly one of `secretName`, `webIdentity` and `podIdentity`
                   reason: FieldValueForbidden
@@ -3499,6 +3503,10 @@ spec:
                   message: labels select the pods of a component; add more of them under `pod.labels`
                   reason: FieldValueForbidden
                   fieldPath: .overrides.pod.metadata.labels
+                - rule: "!has(self.version) || !(self.version.startsWith('0.0.') || self.version.startsWith('0.1.') || self.version.startsWith('0.2.'))"
+                  message: expected 0.3.0 or later
+                  reason: FieldValueForbidden
+                  fieldPath: .version
                 - rule: "!has(self.backup) || (has(self.backup.s3.secretName) ? 1 : 0) + (has(self.backup.s3.webIdentity) ? 1 : 0) + (has(self.backup.s3.podIdentity) ? 1 : 0) == 1"
                   message: expected exactly one of `secretName`, `webIdentity` and `podIdentity`
                   reason: FieldValueForbidden

@@ -187,6 +187,7 @@ export {
 export { tierProperties } from './role-files/tiering.ts';
 export { admissionRule, brokenAdmissions } from './schema/admission.ts';
 export { check, withDefaults } from './schema/check.ts';
+export { meets } from './schema/condition.ts';
 export { parseDurationMs } from './schema/duration.ts';
 export { findBytes, isSameAmount, requireBytes } from './schema/quantity.ts';
 export type { TransitionRule } from './schema/rule.ts';

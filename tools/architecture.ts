@@ -146,6 +146,7 @@ export const packages: Readonly<Record<string, readonly string[]>> = {
   pino: ['runtime/node/'],
   'prom-client': ['metrics/exposition.ts', 'metrics/event-loop-delay.ts'],
   '@kubernetes/client-node': ['operator/kube/'],
+  '@marcbachmann/cel-js': ['manifest/schema/cel.ts'],
   typebox: ['manifest/', 'dashboard/'],
   yaml: ['config/yaml/', 'manifest/', 'operator/', 'cli/', 'dashboard/'],
   fastify: ['dashboard/http/'],

@@ -66,26 +66,19 @@ export function hasServerUser({ enabled, serversSignIn }: AuthSpec): boolean {
   return enabled === true || serversSignIn === true;
 }
 
-export function authRule<Spec extends { readonly auth: AuthSpec }>(): Rule<Spec> {
-  return {
-    path: 'spec.auth',
-    cel: '!(has(self.auth.enabled) && self.auth.enabled || has(self.auth.serversSignIn) && self.auth.serversSignIn) || has(self.auth.serverSecretName)',
-    holds: ({ spec: { auth } }) => !hasServerUser(auth) || auth.serverSecretName !== undefined,
-    message:
-      'only a RocketMQCluster gets passwords generated: set `auth` there, or set `serverSecretName`',
-  };
-}
+export const authRule: Rule = {
+  path: 'spec.auth',
+  cel: '!(has(self.auth.enabled) && self.auth.enabled || has(self.auth.serversSignIn) && self.auth.serversSignIn) || has(self.auth.serverSecretName)',
+  message:
+    'only a RocketMQCluster gets passwords generated: set `auth` there, or set `serverSecretName`',
+};
 
 /** Brokers would refuse their stores after this change, and so stop serving. */
-export function authTransition<Spec extends { readonly auth: AuthSpec }>(): TransitionRule<Spec> {
-  return {
-    path: 'spec.auth.enabled',
-    cel: '!has(oldSelf.auth.enabled) || !oldSelf.auth.enabled || has(self.auth.enabled)',
-    holds: (now, before) =>
-      before.spec.auth.enabled !== true || now.spec.auth.enabled !== undefined,
-    message: 'it cannot be removed while it is true: write false to serve everybody',
-  };
-}
+export const authTransition: TransitionRule = {
+  path: 'spec.auth.enabled',
+  cel: '!has(oldSelf.auth.enabled) || !oldSelf.auth.enabled || has(self.auth.enabled)',
+  message: 'it cannot be removed while it is true: write false to serve everybody',
+};
 
 export const networkPolicyBlock = () =>
   block(

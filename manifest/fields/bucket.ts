@@ -93,19 +93,13 @@ export type S3Spec = Static<ReturnType<typeof s3Block>>;
 
 export type BucketField = (typeof BUCKET_FIELDS)[number];
 
-type BucketSpecs = { readonly [Field in BucketField]?: { readonly s3: S3Spec } };
+const CREDENTIAL_FIELDS = ['secretName', 'webIdentity', 'podIdentity'];
 
-export function bucketRules<Spec extends BucketSpecs>(): Rule<Spec>[] {
-  const sources = ['secretName', 'webIdentity', 'podIdentity'] as const;
-  return BUCKET_FIELDS.map((use) => {
-    const counts = sources.map((name) => `(has(self.${use}.s3.${name}) ? 1 : 0)`);
-    return {
-      path: `spec.${use}.s3`,
-      cel: `!has(self.${use}) || ${counts.join(' + ')} == 1`,
-      holds: ({ spec }) =>
-        spec[use] === undefined ||
-        sources.filter((name) => spec[use]?.s3[name] !== undefined).length === 1,
-      message: 'expected exactly one of `secretName`, `webIdentity` and `podIdentity`',
-    };
-  });
-}
+export const bucketRules = BUCKET_FIELDS.map((use): Rule => {
+  const counts = CREDENTIAL_FIELDS.map((name) => `(has(self.${use}.s3.${name}) ? 1 : 0)`);
+  return {
+    path: `spec.${use}.s3`,
+    cel: `!has(self.${use}) || ${counts.join(' + ')} == 1`,
+    message: 'expected exactly one of `secretName`, `webIdentity` and `podIdentity`',
+  };
+});

@@ -26,15 +26,10 @@ interface WithCluster {
 }
 
 /** Forbids a move to another cluster, which would leave the old topic or group unmanaged. */
-export function clusterReferenceTransition<Spec extends WithCluster>(): TransitionRule<Spec> {
-  return {
-    path: 'spec.clusterRef',
-    // `namespace` is a reserved word in CEL, so its name is escaped.
-    cel: `self.clusterRef.name == oldSelf.clusterRef.name && ${unchanged('clusterRef.__namespace__')}`,
-    holds: (now, before) =>
-      now.spec.clusterRef.name === before.spec.clusterRef.name &&
-      now.spec.clusterRef.namespace === before.spec.clusterRef.namespace,
-    message: (_now, before) => `it was ${before.spec.clusterRef.name} and cannot change`,
-    stated: 'it cannot change: the other cluster would keep what is there',
-  };
-}
+export const clusterReferenceTransition: TransitionRule<WithCluster> = {
+  path: 'spec.clusterRef',
+  // `namespace` is a reserved word in CEL, so its name is escaped.
+  cel: `self.clusterRef.name == oldSelf.clusterRef.name && ${unchanged('clusterRef.__namespace__')}`,
+  message: (_now, before) => `it was ${before.spec.clusterRef.name} and cannot change`,
+  stated: 'it cannot change: the other cluster would keep what is there',
+};

@@ -172,15 +172,12 @@ const ownRules: readonly Rule<DashboardSpec>[] = [
   {
     path: 'spec.oidc',
     cel: '!has(self.oidc) || has(self.ingress) || has(self.route) || has(self.publicUrl)',
-    holds: ({ spec }) =>
-      spec.oidc === undefined || (spec.ingress ?? spec.route ?? spec.publicUrl) !== undefined,
     message:
       'the provider sends browsers back to the dashboard: set `route`, `ingress` or `publicUrl`',
   },
   {
     path: 'spec.accountsSecretName',
     cel: '!has(self.oidc) || has(self.accountsSecretName)',
-    holds: ({ spec }) => spec.oidc === undefined || spec.accountsSecretName !== undefined,
     message: '`oidc` needs a Secret whose `accounts.yaml` gives people their roles',
   },
   {
@@ -188,14 +185,13 @@ const ownRules: readonly Rule<DashboardSpec>[] = [
     cel: `![${Object.keys(RESERVED)
       .map((key) => `'${key}'`)
       .join(', ')}].exists(key, key in self.config)`,
-    holds: ({ spec }) => reservedIn(spec).length === 0,
     message: ({ spec }) =>
       reservedIn(spec)
         .map(([key, why]) => `${key} is rendered from the spec: ${why}; leave it out`)
         .join('. '),
     stated: `these options are rendered from the spec, so leave them out: ${Object.keys(RESERVED).join(', ')}`,
   },
-  ...overrideRules<DashboardSpec>(),
+  ...overrideRules,
   versionRule,
 ];
 
@@ -204,8 +200,6 @@ export const dashboardRules: readonly Rule<WithDashboard>[] = ownRules.map((rule
   return {
     path: rule.path.replace('spec.', 'spec.dashboard.'),
     cel: `!has(self.dashboard) || ${rule.cel.replaceAll('self.', 'self.dashboard.')}`,
-    holds: ({ metadata, spec: { dashboard } }) =>
-      dashboard === undefined || rule.holds({ metadata, spec: dashboard }),
     ...(typeof message === 'string'
       ? { message }
       : {

@@ -101,37 +101,27 @@ export const nameServerExternalBlock = () =>
     },
   );
 
-interface WithExternal {
-  readonly external?: ExternalSpec;
-  readonly nameServer?: { readonly external?: unknown };
-}
-
 const guard = strangersGuard(EXTERNAL_LISTENER);
 
-export const externalRules: readonly Rule<WithExternal>[] = [
+export const externalRules: readonly Rule[] = [
   {
     path: guard.path,
-    cel: guard.condition.cel('self'),
-    holds: ({ spec }) => guard.condition.holds(spec),
+    cel: guard.condition('self'),
     message: guard.message,
   },
   {
     path: 'spec.external.type',
     cel: "!has(self.external) || self.external.type != 'NodePort' || has(self.external.host)",
-    holds: ({ spec: { external } }) => external?.type !== 'NodePort' || external.host !== undefined,
     message: 'NodePort needs `host`: a name or an address at which clients reach the nodes',
   },
   {
     path: 'spec.external.sourceRanges',
     cel: "!has(self.external) || self.external.type != 'NodePort' || !has(self.external.sourceRanges)",
-    holds: ({ spec: { external } }) =>
-      external?.type !== 'NodePort' || external.sourceRanges === undefined,
     message: 'only a LoadBalancer has source ranges: protect node ports with a firewall',
   },
   {
     path: 'spec.nameServer.external',
     cel: '!has(self.external) || !has(self.nameServer) || !has(self.nameServer.external)',
-    holds: ({ spec }) => spec.external === undefined || spec.nameServer?.external === undefined,
     message: '`external` of the cluster sets it: remove one of them',
   },
 ];

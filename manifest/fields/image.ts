@@ -28,10 +28,9 @@ export type ImageSpec = Static<TObject<typeof imageFields>>;
 
 const REFUSED_VERSIONS = ['0.0.', '0.1.', '0.2.'];
 
-export const versionRule: Rule<{ readonly version?: string | undefined }> = {
+export const versionRule: Rule = {
   path: 'spec.version',
   // The API server would refuse `matches` as too costly, because the text has no maximum length.
   cel: `!has(self.version) || !(${REFUSED_VERSIONS.map((start) => `self.version.startsWith('${start}')`).join(' || ')})`,
-  holds: ({ spec }) => !REFUSED_VERSIONS.some((start) => spec.version?.startsWith(start)),
   message: 'expected 0.3.0 or later',
 };

@@ -63,9 +63,6 @@ export function nameRules<Field extends string>({
       path,
       at: 'root',
       cel: `has(self.spec.${field}) || (!self.metadata.name.contains('.') && size(self.metadata.name) <= ${lengthMax})`,
-      holds: ({ metadata, spec }) =>
-        spec[field] !== undefined ||
-        (!metadata.name.includes('.') && metadata.name.length <= lengthMax),
       message: ({ metadata }) =>
         `"${metadata.name}" cannot be the name of a ${noun}, which has at most ${lengthMax} letters and no dots; set ${field}`,
       stated: `metadata.name cannot be the name of a ${noun}, which has at most ${lengthMax} letters and no dots; set ${field}`,
@@ -74,7 +71,6 @@ export function nameRules<Field extends string>({
       // Only the field is checked. Its default, `metadata.name`, is lower case and so never reserved.
       path,
       cel: `!has(self.${field}) || !self.${field}.matches('${reserved}')`,
-      holds: ({ spec }) => !new RegExp(reserved).test(spec[field] ?? ''),
       message: ({ spec }) =>
         `"${spec[field]}" is a ${noun} that brokers keep for themselves; use another name`,
       stated: `brokers keep that ${noun} for themselves; use another name`,

@@ -3,7 +3,6 @@
  */
 import Type from 'typebox';
 import type { Rule } from '../schema/rule.ts';
-import type { PodOptions } from './pod.ts';
 
 export const configField = () =>
   Type.Unsafe<Readonly<Record<string, string>>>({
@@ -19,17 +18,12 @@ export const configField = () =>
     description: "Options of the role's own file, by RocketMQ's names; values are text.",
   });
 
-interface WithConfig {
-  readonly config: Readonly<Record<string, string>>;
-}
-
 /** Forbids `key` in `config`; `why` names the field to use instead, or the reason. */
-export function reservedRule<Spec extends WithConfig>(key: string, why: string): Rule<Spec> {
+export function reservedRule(key: string, why: string): Rule {
   return {
     path: `spec.config.${key}`,
     at: 'config',
     cel: `!has(self.${key})`,
-    holds: ({ spec }) => !Object.hasOwn(spec.config, key),
     message: `leave it out: ${why}`,
   };
 }
@@ -37,35 +31,16 @@ export function reservedRule<Spec extends WithConfig>(key: string, why: string):
 /** Forbidden keys, each with the field to use instead or the reason. */
 export type ReservedKeys = Readonly<Record<string, string>>;
 
-interface WithOverrides {
-  readonly overrides: { readonly pod?: Readonly<Record<string, unknown>> };
-  readonly pod: PodOptions;
-}
-
 /** Forbids overriding the containers or the labels. Other objects select the pods by the labels. */
-export function overrideRules<Spec extends WithOverrides>(): Rule<Spec>[] {
-  return [
-    {
-      path: 'spec.overrides.pod.spec.containers',
-      cel: '!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)',
-      holds: ({ spec }) => member(spec.overrides.pod, 'spec', 'containers') === undefined,
-      message: 'a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`',
-    },
-    {
-      path: 'spec.overrides.pod.metadata.labels',
-      cel: '!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.metadata) || !has(self.overrides.pod.metadata.labels)',
-      holds: ({ spec }) => member(spec.overrides.pod, 'metadata', 'labels') === undefined,
-      message: 'labels select the pods of a component; add more of them under `pod.labels`',
-    },
-  ];
-}
-
-function member(value: unknown, ...names: readonly string[]): unknown {
-  return names.reduce<unknown>(
-    (inner, name) =>
-      typeof inner === 'object' && inner !== null
-        ? (inner as Record<string, unknown>)[name]
-        : undefined,
-    value,
-  );
-}
+export const overrideRules: readonly Rule[] = [
+  {
+    path: 'spec.overrides.pod.spec.containers',
+    cel: '!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)',
+    message: 'a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`',
+  },
+  {
+    path: 'spec.overrides.pod.metadata.labels',
+    cel: '!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.metadata) || !has(self.overrides.pod.metadata.labels)',
+    message: 'labels select the pods of a component; add more of them under `pod.labels`',
+  },
+];

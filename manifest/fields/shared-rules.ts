@@ -7,18 +7,13 @@ interface WithStorage {
 }
 
 /** The rules for changing `storage`. `canMigrate` is true if pods can copy data from each other. */
-export function storageTransitions<Spec extends WithStorage>(
-  canMigrate = true,
-): TransitionRule<Spec>[] {
+export function storageTransitions(canMigrate = true): TransitionRule<WithStorage>[] {
   const same = unchanged('storage.storageClassName');
   const advice = canMigrate ? ': name the new class and set `storage.migrate: true`' : '';
   return [
     {
       path: 'spec.storage.ephemeral',
       cel: 'has(self.storage.ephemeral) == has(oldSelf.storage.ephemeral)',
-      holds: (now, before) =>
-        (now.spec.storage.ephemeral === undefined) ===
-        (before.spec.storage.ephemeral === undefined),
       message: 'a volume cannot become ephemeral, nor the other way round',
     },
     {
@@ -26,9 +21,6 @@ export function storageTransitions<Spec extends WithStorage>(
       cel: canMigrate
         ? `${same} || self.storage.migrate && has(self.storage.storageClassName)`
         : same,
-      holds: ({ spec: { storage } }, before) =>
-        storage.storageClassName === before.spec.storage.storageClassName ||
-        (canMigrate && storage.migrate && storage.storageClassName !== undefined),
       message: (_now, before) =>
         `it was ${before.spec.storage.storageClassName ?? 'left out'} and cannot change without moving the data${advice}`,
       stated: `it cannot change without moving the data${advice}`,

@@ -110,29 +110,18 @@ export type TlsSpec = Static<ReturnType<typeof tlsBlock>>;
 export type ServerTlsSpec = Static<ReturnType<typeof serverTlsBlock>>;
 export type BrokerTlsSpec = Static<ReturnType<typeof brokerTlsBlock>>;
 
-export function requiredCertificateRule<Spec extends { readonly tls: TlsSpec }>(): Rule<Spec> {
-  return {
-    path: 'spec.tls.mode',
-    cel: "self.tls.clientAuth != 'Required' || self.tls.mode == 'Enforcing'",
-    holds: ({ spec: { tls } }) => tls.clientAuth !== 'Required' || tls.mode === 'Enforcing',
-    message:
-      '`clientAuth: Required` needs the mode Enforcing, or clients could connect without TLS',
-  };
-}
+export const requiredCertificateRule: Rule = {
+  path: 'spec.tls.mode',
+  cel: "self.tls.clientAuth != 'Required' || self.tls.mode == 'Enforcing'",
+  message: '`clientAuth: Required` needs the mode Enforcing, or clients could connect without TLS',
+};
 
-export function serverTlsRules<Spec extends { readonly tls: ServerTlsSpec }>(): Rule<Spec>[] {
-  return [
-    {
-      path: 'spec.tls',
-      cel: "self.tls.mode == 'Disabled' || self.tls.issuer.type == 'Secret' && has(self.tls.issuer.secretName) && has(self.tls.serverName)",
-      holds: ({ spec: { tls } }) =>
-        tls.mode === 'Disabled' ||
-        (tls.issuer.type === 'Secret' &&
-          tls.issuer.secretName !== undefined &&
-          tls.serverName !== undefined),
-      message:
-        'only a RocketMQCluster gets certificates issued: set `tls` there, or set `issuer.type: Secret`, `issuer.secretName` and `serverName`',
-    },
-    requiredCertificateRule(),
-  ];
-}
+export const serverTlsRules: readonly Rule[] = [
+  {
+    path: 'spec.tls',
+    cel: "self.tls.mode == 'Disabled' || self.tls.issuer.type == 'Secret' && has(self.tls.issuer.secretName) && has(self.tls.serverName)",
+    message:
+      'only a RocketMQCluster gets certificates issued: set `tls` there, or set `issuer.type: Secret`, `issuer.secretName` and `serverName`',
+  },
+  requiredCertificateRule,
+];

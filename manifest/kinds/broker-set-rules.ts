@@ -1,6 +1,5 @@
 /** Rules for a `BrokerSet` across its fields, and the fields that are refused. */
 
-import { isDeepStrictEqual } from 'node:util';
 import { authRule, authTransition } from '../fields/access.ts';
 import { backupsUnimplemented } from '../fields/backup.ts';
 import { bucketRules } from '../fields/bucket.ts';
@@ -22,7 +21,7 @@ import type {
   TransitionRule,
   UnimplementedField,
 } from '../schema/rule.ts';
-import { type BrokerSetSpec, clusterName, groupPrefix, isDledger } from './broker-set.ts';
+import { type BrokerSetSpec, clusterName, groupPrefix } from './broker-set.ts';
 
 /** Group names are limited so that a pod's name plus its revision hash fits into a label. */
 const GROUP_NAME_LENGTH_MAX = 42;
@@ -81,15 +80,10 @@ export function celIsDledger(spec: string): string {
   return `(has(${spec}.election) && ${spec}.election == 'DLedger')`;
 }
 
-function dledgerRule(
-  field: string,
-  { cel, holds }: { cel: string; holds: (spec: BrokerSetSpec) => boolean },
-  message: string,
-): Rule<BrokerSetSpec> {
+function dledgerRule(field: string, cel: string, message: string): Rule {
   return {
     path: `spec.${field}`,
     cel: `!${celIsDledger('self')} || ${cel}`,
-    holds: ({ spec }) => !isDledger(spec) || holds(spec),
     message: `with \`election: DLedger\`, ${message}`,
   };
 }
@@ -97,28 +91,22 @@ function dledgerRule(
 const dledgerRules = [
   dledgerRule(
     'replicas',
-    {
-      cel: 'has(self.replicas) && self.replicas in [3, 5]',
-      holds: ({ replicas }) => replicas === 3 || replicas === 5,
-    },
+    'has(self.replicas) && self.replicas in [3, 5]',
     'a group has 3 or 5 brokers',
   ),
   dledgerRule(
     'controllers',
-    { cel: '!has(self.controllers)', holds: ({ controllers }) => controllers === undefined },
+    '!has(self.controllers)',
     'the brokers need no controllers: leave it out',
   ),
   dledgerRule(
     'durability',
-    {
-      cel: "!has(self.durability) || self.durability == 'Quorum'",
-      holds: ({ durability }) => durability === 'Quorum',
-    },
+    "!has(self.durability) || self.durability == 'Quorum'",
     'a majority always holds a message: say Quorum',
   ),
   dledgerRule(
     'restore',
-    { cel: '!has(self.restore)', holds: ({ restore }) => restore === undefined },
+    '!has(self.restore)',
     'a group cannot begin with a backup: restore into a set with controllers',
   ),
 ];
@@ -127,22 +115,16 @@ export const brokerSetRules: readonly Rule<BrokerSetSpec>[] = [
   {
     path: 'spec.nameServers',
     cel: 'has(self.nameServers.ref) != has(self.nameServers.addresses)',
-    holds: ({ spec: { nameServers } }) =>
-      (nameServers.ref === undefined) !== (nameServers.addresses === undefined),
     message: 'exactly one of `ref` and `addresses` says where the name servers are',
   },
   {
     path: 'spec.controllers',
     cel: '!has(self.controllers) || has(self.controllers.ref) != has(self.controllers.addresses)',
-    holds: ({ spec: { controllers } }) =>
-      controllers === undefined ||
-      (controllers.ref === undefined) !== (controllers.addresses === undefined),
     message: 'exactly one of `ref` and `addresses` says where the controllers are',
   },
   {
     path: 'spec.replicas',
     cel: `self.replicas == 1 || has(self.controllers) || ${celIsDledger('self')}`,
-    holds: ({ spec }) => spec.replicas === 1 || spec.controllers !== undefined || isDledger(spec),
     message: ({ spec }) =>
       `${spec.replicas} brokers in a group need controllers, which elect its master: name them in \`controllers\`, or say 1`,
     stated:
@@ -152,7 +134,6 @@ export const brokerSetRules: readonly Rule<BrokerSetSpec>[] = [
     path: 'spec.groupPrefix',
     at: 'root',
     cel: `${PREFIX_LENGTH} + 1 + ${INDEX_LENGTH} <= ${GROUP_NAME_LENGTH_MAX}`,
-    holds: (manifest) => longestGroupName(manifest).length <= GROUP_NAME_LENGTH_MAX,
     message: (manifest) => {
       const name = longestGroupName(manifest);
       return `the group "${name}" has ${name.length} letters, at most ${GROUP_NAME_LENGTH_MAX} fit the names of its pods; set a shorter one`;
@@ -162,8 +143,6 @@ export const brokerSetRules: readonly Rule<BrokerSetSpec>[] = [
   {
     path: 'spec.retire',
     cel: 'self.retire.all(index, index < self.groups + size(self.retire))',
-    holds: ({ spec: { retire, groups } }) =>
-      retire.every((index) => index < groups + retire.length),
     message: ({ spec: { retire, groups } }) =>
       `names a group that does not exist: there are groups 0 to ${groups + retire.length - 1}`,
     stated: 'names a group that does not exist: indexes go from 0 to groups + retire - 1',
@@ -171,7 +150,6 @@ export const brokerSetRules: readonly Rule<BrokerSetSpec>[] = [
   {
     path: 'spec.durability',
     cel: "self.durability != 'All' || self.replicas >= 2",
-    holds: ({ spec }) => spec.durability !== 'All' || spec.replicas >= 2,
     message: ({ spec }) =>
       `All needs a second copy, and replicas is ${spec.replicas}; say Async or Quorum`,
     stated: 'All needs a second copy: raise `replicas`, or say Async or Quorum',
@@ -179,9 +157,6 @@ export const brokerSetRules: readonly Rule<BrokerSetSpec>[] = [
   {
     path: 'spec.diskWatermarks',
     cel: 'self.diskWatermarks.cleanAt < self.diskWatermarks.forceCleanAt && self.diskWatermarks.forceCleanAt < self.diskWatermarks.rejectAt',
-    holds: ({ spec: { diskWatermarks } }) =>
-      diskWatermarks.cleanAt < diskWatermarks.forceCleanAt &&
-      diskWatermarks.forceCleanAt < diskWatermarks.rejectAt,
     message: ({ spec: { diskWatermarks } }) => {
       const { cleanAt, forceCleanAt, rejectAt } = diskWatermarks;
       return `cleanAt ${cleanAt}, forceCleanAt ${forceCleanAt}, rejectAt ${rejectAt}: each must be above the one before`;
@@ -191,24 +166,26 @@ export const brokerSetRules: readonly Rule<BrokerSetSpec>[] = [
   {
     path: 'spec.site',
     cel: '!has(self.site) || has(self.controllers)',
-    holds: ({ spec }) => spec.site === undefined || spec.controllers !== undefined,
     message: 'groups with a second site need `controllers`',
   },
   ...dledgerRules,
-  ...Object.entries(reservedBrokerKeys).map(([key, why]) => reservedRule<BrokerSetSpec>(key, why)),
-  ...overrideRules<BrokerSetSpec>(),
+  ...Object.entries(reservedBrokerKeys).map(([key, why]) => reservedRule(key, why)),
+  ...overrideRules,
   versionRule,
-  ...bucketRules<BrokerSetSpec>(),
-  ...serverTlsRules<BrokerSetSpec>(),
-  authRule<BrokerSetSpec>(),
+  ...bucketRules,
+  ...serverTlsRules,
+  authRule,
 ];
+
+/** CEL: a set that had controllers refers to the same ones, or still names them by addresses. */
+const KEEPS_CONTROLLERS =
+  'has(self.controllers) && has(self.controllers.ref) == has(oldSelf.controllers.ref) && (!has(self.controllers.ref) || self.controllers.ref.name == oldSelf.controllers.ref.name)';
 
 export const brokerSetTransitions: readonly TransitionRule<BrokerSetSpec>[] = [
   {
     path: 'spec.clusterName',
     at: 'root',
     cel: unchangedName('clusterName'),
-    holds: (now, before) => clusterName(now) === clusterName(before),
     message: (_now, before) => `it was ${clusterName(before)} and cannot change`,
     stated: 'it cannot change',
   },
@@ -216,42 +193,34 @@ export const brokerSetTransitions: readonly TransitionRule<BrokerSetSpec>[] = [
     path: 'spec.groupPrefix',
     at: 'root',
     cel: unchangedName('groupPrefix'),
-    holds: (now, before) => groupPrefix(now) === groupPrefix(before),
     message: (_now, before) => `it was ${groupPrefix(before)} and cannot change`,
     stated: 'it cannot change',
   },
   {
     path: 'spec.controllers',
-    cel: '!has(oldSelf.controllers) || has(self.controllers) && has(self.controllers.ref) == has(oldSelf.controllers.ref) && (!has(self.controllers.ref) || self.controllers.ref.name == oldSelf.controllers.ref.name)',
-    holds: keepsControllers,
+    cel: `!has(oldSelf.controllers) || ${KEEPS_CONTROLLERS}`,
     message:
       'it cannot change once it is set: other controllers do not know which brokers have every message',
   },
   {
     path: 'spec.election',
     cel: `${celIsDledger('self')} == ${celIsDledger('oldSelf')}`,
-    holds: (now, before) => isDledger(now.spec) === isDledger(before.spec),
     message: 'it cannot change: add a set with the other value, and drain this one',
   },
   {
     path: 'spec.replicas',
     cel: `!${celIsDledger('oldSelf')} || self.replicas == oldSelf.replicas`,
-    holds: (now, before) => !isDledger(before.spec) || now.spec.replicas === before.spec.replicas,
     message:
       'it cannot change with `election: DLedger`: add a set with the other number, and drain this one',
   },
-  ...storageTransitions<BrokerSetSpec>(),
-  authTransition<BrokerSetSpec>(),
+  ...storageTransitions(),
+  authTransition,
 ];
 
 export const brokerSetLocalTransitions: readonly LocalTransition<BrokerSetSpec>[] = [
   {
     path: 'spec.controllers',
-    holds: ({ spec: now }, { spec: before }) =>
-      before.controllers === undefined
-        ? now.controllers === undefined || now.replicas === 1
-        : !keepsControllers({ spec: now }, { spec: before }) ||
-          isDeepStrictEqual(now.controllers, before.controllers),
+    cel: `has(oldSelf.controllers) ? !(${KEEPS_CONTROLLERS}) || self.controllers == oldSelf.controllers : !has(self.controllers) || self.replicas == 1`,
     message: (_now, before) =>
       before.spec.controllers === undefined
         ? 'the one broker of each group must know them before others join, or one without its messages could become the master: run it with `replicas: 1` and controllers once (in a RocketMQCluster: `controller: {}`), then raise `replicas`'
@@ -259,13 +228,13 @@ export const brokerSetLocalTransitions: readonly LocalTransition<BrokerSetSpec>[
   },
   {
     path: 'spec.replicas',
-    holds: (now, before) => now.spec.replicas >= before.spec.replicas,
+    cel: 'self.replicas >= oldSelf.replicas',
     message: (now, before) =>
       `${before.spec.replicas} brokers in a group cannot become ${now.spec.replicas} here: those that stay may lack messages; leave it at ${before.spec.replicas}`,
   },
   {
     path: 'spec.groups',
-    holds: (now, before) => now.spec.groups >= before.spec.groups,
+    cel: 'self.groups >= oldSelf.groups',
     message: (now, before) =>
       `${before.spec.groups} groups cannot become ${now.spec.groups} here: only the operator can remove groups; leave it at ${before.spec.groups}`,
   },
@@ -316,15 +285,6 @@ export const brokerSetUnimplemented: readonly UnimplementedField[] = [
   tieringUnimplemented,
   ...unimplementedInEveryRole,
 ];
-
-type WithControllers = { readonly spec: Pick<BrokerSetSpec, 'controllers'> };
-
-function keepsControllers(
-  { spec: { controllers: now } }: WithControllers,
-  { spec: { controllers: before } }: WithControllers,
-): boolean {
-  return before === undefined || (now !== undefined && now.ref?.name === before.ref?.name);
-}
 
 function longestGroupName(manifest: Named<BrokerSetSpec>): string {
   const { groups, retire } = manifest.spec;

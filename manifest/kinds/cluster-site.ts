@@ -4,13 +4,11 @@
 import type { SetSiteSpec, SiteSpec } from '../fields/site.ts';
 import type { Template } from '../schema/block.ts';
 import type { Rule, TransitionRule } from '../schema/rule.ts';
-import { type BrokerSetSpec, isDledger } from './broker-set.ts';
+import type { BrokerSetSpec } from './broker-set.ts';
 import { celIsDledger } from './broker-set-rules.ts';
 
 interface ClusterSpec {
   readonly site?: SiteSpec;
-  readonly controller?: object;
-  readonly brokerSets: readonly Partial<Pick<BrokerSetSpec, 'election' | 'replicas'>>[];
   readonly tls?: Template<BrokerSetSpec['tls']>;
   readonly auth?: Template<BrokerSetSpec['auth']>;
 }
@@ -22,77 +20,55 @@ export function siteFields(spec: ClusterSpec): { readonly site?: SetSiteSpec } {
   return { site: { ...link, startAsStandby: primary !== link.name } };
 }
 
-interface Need {
-  readonly cel: string;
-  readonly holds: (spec: ClusterSpec, site: SiteSpec) => boolean;
-  readonly message: string;
-}
-
-const NEEDS: readonly Need[] = [
+const NEEDS = [
   {
     cel: 'self.site.name != self.site.other.name && self.site.primary in [self.site.name, self.site.other.name]',
-    holds: (_spec, { name, other, primary }) =>
-      name !== other.name && [name, other.name].includes(primary),
     message: '`name` and `other.name` must differ, and `primary` must be one of them',
   },
   {
     cel: 'has(self.site.other.host) || has(self.site.other.__namespace__) && !has(self.site.other.ports)',
-    holds: (_spec, { other }) =>
-      other.host !== undefined || (other.namespace !== undefined && other.ports === undefined),
     message:
       'expected `other.host`, or for a site in this Kubernetes `other.namespace` without `ports`',
   },
   {
     cel: `self.brokerSets.all(set, !${celIsDledger('set')} && (has(self.controller) || has(set.replicas) && set.replicas > 1))`,
-    holds: ({ brokerSets, controller }) =>
-      brokerSets.every(
-        (set) => !isDledger(set) && (controller !== undefined || (set.replicas ?? 1) > 1),
-      ),
     message: 'every group needs controllers: add `controller: {}`, and use no `election: DLedger`',
   },
   {
     cel: "has(self.tls) && has(self.tls.mode) && self.tls.mode == 'Enforcing'",
-    holds: hasTls,
     message: 'all messages and passwords go to the other site: set `tls.mode: Enforcing`',
   },
   {
     cel: 'has(self.auth) && has(self.auth.enabled) && self.auth.enabled && !(has(self.auth.logOnly) && self.auth.logOnly)',
-    holds: hasAuth,
     message: 'only the other site may copy the log: set `auth.enabled` without `logOnly`',
   },
   {
     cel: 'has(self.auth) && has(self.auth.adminSecretName)',
-    holds: ({ auth }) => auth?.adminSecretName !== undefined,
     message:
       'the sites share their administrator: set `auth.adminSecretName` to a Secret that is the same at both',
   },
 ];
 
 export const siteRules = NEEDS.map(
-  ({ cel, holds, message }): Rule<ClusterSpec> => ({
+  ({ cel, message }): Rule => ({
     path: 'spec.site',
     cel: `!has(self.site) || ${cel}`,
-    holds: ({ spec }) => spec.site === undefined || holds(spec, spec.site),
     message,
   }),
 );
 
-export const siteTransitions: readonly TransitionRule<ClusterSpec>[] = [
+export const siteTransitions: readonly TransitionRule[] = [
   {
     path: 'spec.site.primary',
     at: 'root',
     // While an edit without `site` is held, only the status shows that the cluster is a site.
     cel: '!has(self.spec.site) || has(oldSelf.spec.site) || oldSelf.?status.?site.hasValue() || self.spec.site.primary == self.spec.site.name',
-    holds: ({ spec: { site } }, { spec, status }) =>
-      site === undefined || (spec.site ?? status?.site) !== undefined || site.primary === site.name,
     message:
       'a cluster that exists would lose its messages as a standby: name this site, or create a new cluster with `site`',
   },
   {
     path: 'spec.site.name',
     cel: '!has(self.site) || !has(oldSelf.site) || self.site.name == oldSelf.site.name',
-    holds: ({ spec: { site } }, { spec: { site: before } }) =>
-      site === undefined || before === undefined || site.name === before.name,
     message: 'it cannot change: this may be the manifest of the other site',
   },
 ];

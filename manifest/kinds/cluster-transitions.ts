@@ -7,28 +7,11 @@
  * stalls the cluster: that spec may differ from the components, and the user must be able to revert it.
  */
 
-import type { Named, TransitionRule } from '../schema/rule.ts';
-import { isDledger } from './broker-set.ts';
+import type { TransitionRule } from '../schema/rule.ts';
 import { celIsDledger } from './broker-set-rules.ts';
-import { needsControllers } from './cluster-children.ts';
 import { siteTransitions } from './cluster-site.ts';
-import type { ClusterSpec } from './rocketmq-cluster.ts';
 
-type Cluster = Named<ClusterSpec>;
-
-/** The part of the cluster's spec for one component. */
-type Block = Partial<
-  Pick<ClusterSpec['brokerSets'][number], 'election' | 'groupPrefix' | 'replicas' | 'storage'>
->;
-
-/** A component before and after a change. */
-interface Change {
-  readonly now: Block;
-  readonly before: Block;
-  readonly name: string;
-}
-
-/** Like `Change`, as CEL expressions. */
+/** A component before and after a change, as CEL expressions. */
 interface CelChange {
   readonly now: CelBlock;
   readonly before: CelBlock;
@@ -45,7 +28,6 @@ interface ComponentRule {
   readonly cel: (change: CelChange) => string;
   /** An exception to the rule. It must not read `before`, so that CEL needs no costly nested loop. */
   readonly unless?: (change: CelChange) => string;
-  readonly holds: (change: Change) => boolean;
   readonly message: string;
 }
 
@@ -62,14 +44,12 @@ const groupPrefixRule: ComponentRule = {
   field: 'groupPrefix',
   cel: ({ now, before }) =>
     `${now.has('groupPrefix')} ? (${before.has('groupPrefix')} ? set.groupPrefix == old.groupPrefix : ${isSetName('set.groupPrefix')}) : (!${before.has('groupPrefix')} || ${isSetName('old.groupPrefix')})`,
-  holds: ({ now, before, name }) => (now.groupPrefix ?? name) === (before.groupPrefix ?? name),
   message: 'it cannot change',
 };
 
 const electionRule: ComponentRule = {
   field: 'election',
   cel: () => `${celIsDledger('set')} == ${celIsDledger('old')}`,
-  holds: ({ now, before }) => isDledger(now) === isDledger(before),
   message: 'it cannot change',
 };
 
@@ -77,11 +57,10 @@ const dledgerReplicasRule: ComponentRule = {
   field: 'replicas',
   cel: ({ now, before }) =>
     `!${celIsDledger('old')} || ${now.value('replicas', '1')} == ${before.value('replicas', '1')}`,
-  holds: ({ now, before }) => !isDledger(before) || now.replicas === before.replicas,
   message: 'it cannot change with `election: DLedger`',
 };
 
-export const clusterTransitions: readonly TransitionRule<ClusterSpec>[] = [
+export const clusterTransitions: readonly TransitionRule[] = [
   ...siteTransitions,
   ...storageRules(false).map((rule) => ofServers(rule, 'nameServer')),
   ...storageRules().map((rule) => ofServers(rule, 'controller')),
@@ -95,8 +74,6 @@ function storageRules(canMigrate = true): ComponentRule[] {
       field: 'storage.ephemeral',
       cel: ({ now, before }) =>
         `${now.has('storage.ephemeral')} == ${before.has('storage.ephemeral')}`,
-      holds: ({ now, before }) =>
-        (now.storage?.ephemeral === undefined) === (before.storage?.ephemeral === undefined),
       message: 'a volume cannot become ephemeral, nor the other way round',
     },
     storageClassRule(canMigrate),
@@ -114,18 +91,12 @@ function storageClassRule(canMigrate: boolean): ComponentRule {
     field,
     cel: ({ now, before }) => `${classOf(now)} == ${classOf(before)}`,
     ...(canMigrate && { unless: migrates }),
-    holds: ({ now: { storage }, before }) =>
-      storage?.storageClassName === before.storage?.storageClassName ||
-      (canMigrate && storage?.migrate === true && storage.storageClassName !== undefined),
     message: `it cannot change without moving the data${advice}`,
   };
 }
 
 /** Applies a rule to name servers or controllers. Controllers may exist without `spec.controller`. */
-function ofServers(
-  rule: ComponentRule,
-  block: 'nameServer' | 'controller',
-): TransitionRule<ClusterSpec> {
+function ofServers(rule: ComponentRule, block: 'nameServer' | 'controller'): TransitionRule {
   const change = {
     now: celBlock('self.spec', block),
     before: celBlock('oldSelf.spec', block),
@@ -135,21 +106,12 @@ function ofServers(
     path: `spec.${block}.${rule.field}`,
     at: 'root',
     cel: anyOf(rule.cel(change), rule.unless?.(change), isNew, IS_STALLED),
-    holds: (now, before) => {
-      const { name } = now.metadata;
-      const blocks = { now: now.spec[block] ?? {}, before: before.spec[block] ?? {} };
-      return (
-        rule.holds({ ...blocks, name }) ||
-        (block === 'controller' && !hasControllers(before)) ||
-        isStalled(before)
-      );
-    },
     message: rule.message,
   };
 }
 
 /** Applies a rule to all broker sets. `path` cannot name a list entry, so `message` names the field. */
-function ofBrokerSets(rule: ComponentRule): TransitionRule<ClusterSpec> {
+function ofBrokerSets(rule: ComponentRule): TransitionRule {
   const change = {
     now: celBlock('set'),
     before: celBlock('old'),
@@ -159,12 +121,6 @@ function ofBrokerSets(rule: ComponentRule): TransitionRule<ClusterSpec> {
     path: 'spec.brokerSets',
     at: 'root',
     cel: anyOf(`self.spec.brokerSets.all(set, ${anyOf(ofSet, rule.unless?.(change))})`, IS_STALLED),
-    holds: (now, before) =>
-      now.spec.brokerSets.every((set) => {
-        const old = before.spec.brokerSets.find((one) => one.name === set.name);
-        const name = `${now.metadata.name}-${set.name}`;
-        return old === undefined || rule.holds({ now: set, before: old, name });
-      }) || isStalled(before),
     message: `in a set, \`${rule.field}\` was changed, but ${rule.message}`,
   };
 }
@@ -192,17 +148,4 @@ function someEntry(condition: string): string {
 function isSetName(text: string): string {
   const length = 'size(self.metadata.name)';
   return `(size(${text}) == ${length} + 1 + size(set.name) && ${text}.endsWith('-' + set.name) && ${text}.substring(0, ${length}) == self.metadata.name)`;
-}
-
-function hasControllers({ spec, status }: Cluster): boolean {
-  return (
-    spec.controller !== undefined ||
-    spec.brokerSets.some(needsControllers) ||
-    status?.components?.some(({ kind }) => kind === 'Controller') === true
-  );
-}
-
-function isStalled({ status }: Cluster): boolean {
-  const conditions = status?.conditions ?? [];
-  return conditions.some(({ type, reason }) => type === 'Stalled' && reason === 'InvalidSpec');
 }

@@ -11,14 +11,12 @@ import {
 } from '../fields/remoting-names.ts';
 import { unchangedName } from '../fields/shared-rules.ts';
 import { block } from '../schema/block.ts';
-import { parseDurationMs } from '../schema/duration.ts';
 import type { Named, Rule, TransitionRule, UnimplementedField } from '../schema/rule.ts';
 import { duration, integer, oneOf } from '../schema/scalars.ts';
 
 /** Brokers create no group with a longer name, because `%RETRY%` and the name must fit a topic's. */
 const NEW_NAME_LENGTH_MAX = 248;
 const CANARY_TEXT_LENGTH_MAX = 255;
-const DAY_MS = 86_400_000;
 
 /** A duration that is short enough to be sent as a whole number of milliseconds. */
 const pause = (options: { default?: string; description?: string } = {}) =>
@@ -173,42 +171,31 @@ export const consumerGroupRules: readonly Rule<ConsumerGroupSpec>[] = [
     path: 'spec.groupName',
     at: 'root',
     cel: `(has(self.status) && has(self.status.conditions) && size(self.status.conditions) > 0) || size(has(self.spec.groupName) ? self.spec.groupName : self.metadata.name) <= ${NEW_NAME_LENGTH_MAX}`,
-    holds: ({ metadata, spec, status }) =>
-      (status?.conditions?.length ?? 0) > 0 ||
-      (spec.groupName ?? metadata.name).length <= NEW_NAME_LENGTH_MAX,
     message: `the name of a group has at most ${NEW_NAME_LENGTH_MAX} letters, to fit the name of its retry topic`,
   },
   {
     path: 'spec.retry',
     cel: '!has(self.retry.delays) || !has(self.retry.exponential)',
-    holds: ({ spec: { retry } }) => retry.delays === undefined || retry.exponential === undefined,
     message: 'expected `delays` or `exponential`, not both',
   },
   {
     path: 'spec.lite',
     cel: '!has(self.lite) || !self.lite.exclusive || !self.lite.wildcard',
-    holds: ({ spec: { lite } }) => !(lite?.exclusive && lite.wildcard),
     message: 'expected `exclusive` or `wildcard`, not both',
   },
   {
     path: 'spec.lite',
     cel: '!has(self.lite) || !self.lite.resetOnTakeover || self.lite.exclusive',
-    holds: ({ spec: { lite } }) => lite?.resetOnTakeover !== true || lite.exclusive,
     message: '`resetOnTakeover` needs `exclusive`',
   },
   {
     path: 'spec.canary',
     cel: '!has(self.canary) || !has(self.lite)',
-    holds: ({ spec: { canary, lite } }) => canary === undefined || lite === undefined,
     message: 'a group that consumes lite topics cannot have a canary',
   },
   {
     path: 'spec.canary.timeout',
     cel: "!has(self.canary) || duration(self.canary.timeout) >= duration('1s') && duration(self.canary.timeout) <= duration('24h')",
-    holds: ({ spec: { canary } }) => {
-      const timeoutMs = parseDurationMs(canary?.timeout ?? '1s');
-      return timeoutMs >= 1000 && timeoutMs <= DAY_MS;
-    },
     message: 'expected 1s to 24h',
   },
 ];
@@ -218,17 +205,15 @@ export const consumerGroupTransitions: readonly TransitionRule<ConsumerGroupSpec
     path: 'spec.groupName',
     at: 'root',
     cel: unchangedName('groupName'),
-    holds: (now, before) => consumerGroupName(now) === consumerGroupName(before),
     message: (_now, before) => `it was ${consumerGroupName(before)} and cannot change`,
     stated: 'it cannot change',
   },
   {
     path: 'spec.lite',
     cel: 'has(self.lite) || !has(oldSelf.lite)',
-    holds: (now, before) => now.spec.lite !== undefined || before.spec.lite === undefined,
     message: 'it cannot be removed, because the brokers would keep it; use another group',
   },
-  clusterReferenceTransition<ConsumerGroupSpec>(),
+  clusterReferenceTransition,
 ];
 
 export const consumerGroupUnimplemented: readonly UnimplementedField[] = [];

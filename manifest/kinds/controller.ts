@@ -90,28 +90,22 @@ export const controllerRules: readonly Rule<ControllerSpec>[] = [
   {
     path: 'spec.heartbeatTimeout',
     cel: "!has(self.heartbeatTimeout) || duration(self.heartbeatTimeout) >= duration('400ms') && duration(self.heartbeatTimeout) <= duration('10m')",
-    holds: ({ spec }) => {
-      const timeoutMs = parseDurationMs(spec.heartbeatTimeout);
-      return timeoutMs >= 400 && timeoutMs <= 600_000;
-    },
     message: 'expected a time from 400ms to 10m',
   },
-  ...Object.entries(reservedControllerKeys).map(([key, why]) =>
-    reservedRule<ControllerSpec>(key, why),
-  ),
-  ...overrideRules<ControllerSpec>(),
+  ...Object.entries(reservedControllerKeys).map(([key, why]) => reservedRule(key, why)),
+  ...overrideRules,
   versionRule,
-  ...serverTlsRules<ControllerSpec>(),
-  authRule<ControllerSpec>(),
+  ...serverTlsRules,
+  authRule,
 ];
 
 export const controllerTransitions: readonly TransitionRule<ControllerSpec>[] =
-  storageTransitions<ControllerSpec>();
+  storageTransitions();
 
 export const controllerLocalTransitions: readonly LocalTransition<ControllerSpec>[] = [
   {
     path: 'spec.replicas',
-    holds: (now, before) => now.spec.replicas === before.spec.replicas,
+    cel: 'self.replicas == oldSelf.replicas',
     message: (now, before) =>
       `${before.spec.replicas} controllers cannot become ${now.spec.replicas} here: they have to join or leave one after another; leave it at ${before.spec.replicas}`,
   },

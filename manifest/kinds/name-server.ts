@@ -67,19 +67,17 @@ export const reservedNameServerKeys: ReservedKeys = {
 };
 
 export const nameServerRules: readonly Rule<NameServerSpec>[] = [
-  ...Object.entries(reservedNameServerKeys).map(([key, why]) =>
-    reservedRule<NameServerSpec>(key, why),
-  ),
-  ...overrideRules<NameServerSpec>(),
+  ...Object.entries(reservedNameServerKeys).map(([key, why]) => reservedRule(key, why)),
+  ...overrideRules,
   versionRule,
-  ...serverTlsRules<NameServerSpec>(),
-  authRule<NameServerSpec>(),
+  ...serverTlsRules,
+  authRule,
 ];
 
 export const nameServerAdmissions = listenerGuards(nameServerListener());
 
 export const nameServerTransitions: readonly TransitionRule<NameServerSpec>[] =
-  storageTransitions<NameServerSpec>(false);
+  storageTransitions(false);
 
 export const nameServerUnimplemented: readonly UnimplementedField[] = [
   {

@@ -165,78 +165,58 @@ export const proxyRules: readonly Rule<ProxySpec>[] = [
   {
     path: 'spec.clusterRef',
     cel: 'has(self.clusterRef) != has(self.nameServers)',
-    holds: ({ spec }) => (spec.clusterRef === undefined) !== (spec.nameServers === undefined),
     message: 'exactly one of `clusterRef` and `nameServers` says where the brokers are',
   },
   {
     path: 'spec.nameServers',
     cel: '!has(self.nameServers) || has(self.nameServers.ref) != has(self.nameServers.addresses)',
-    holds: ({ spec: { nameServers: given } }) =>
-      given === undefined || (given.ref === undefined) !== (given.addresses === undefined),
     message: 'exactly one of `ref` and `addresses` says where the name servers are',
   },
   ...LISTENERS.map(
     (name): Rule<ProxySpec> => ({
       path: `spec.listeners.${name}.nodePort`,
       cel: `!has(self.listeners.${name}.nodePort) || self.listeners.${name}.service.type != 'ClusterIP'`,
-      holds: ({ spec: { listeners } }) =>
-        listeners[name].nodePort === undefined || listeners[name].service.type !== 'ClusterIP',
       message: 'a node port needs `service.type` NodePort or LoadBalancer',
     }),
   ),
   {
     path: 'spec.listeners.remoting',
     cel: "has(self.listeners.remoting.advertised) || self.listeners.remoting.service.type == 'ClusterIP'",
-    holds: ({ spec: { listeners } }) =>
-      listeners.remoting.advertised !== undefined ||
-      listeners.remoting.service.type === 'ClusterIP',
     message:
       'remoting clients outside of Kubernetes need `advertised`: the host:port at which they reach the Service',
   },
   {
     path: 'spec.listeners.remoting.route',
     cel: '!has(self.listeners.remoting.route) || self.listeners.remoting.enabled && has(self.listeners.remoting.advertised)',
-    holds: ({ spec }) => {
-      const { route, enabled, advertised } = spec.listeners.remoting;
-      return route === undefined || (enabled && advertised !== undefined);
-    },
     message: 'a route needs an enabled listener with `advertised`: the host:port of the Gateway',
   },
   {
     path: 'spec.listeners.grpc.route.host',
     cel: "!has(self.listeners.grpc.route) || has(self.listeners.grpc.route.host) != (self.listeners.grpc.route.kind == 'TCPRoute')",
-    holds: ({ spec }) => {
-      const { route } = spec.listeners.grpc;
-      return route === undefined || (route.host === undefined) === (route.kind === 'TCPRoute');
-    },
     message: 'a TLSRoute or GRPCRoute needs a `host`, and a TCPRoute cannot have one',
   },
   ...Object.entries({ GRPCRoute: 'Enforcing', TLSRoute: 'Disabled' }).map(
     ([kind, mode]): Rule<ProxySpec> => ({
       path: 'spec.listeners.grpc.route.kind',
       cel: `!has(self.listeners.grpc.route) || self.listeners.grpc.route.kind != '${kind}' || self.tls.mode != '${mode}'`,
-      holds: ({ spec }) => spec.listeners.grpc.route?.kind !== kind || spec.tls.mode !== mode,
       message: `with \`tls.mode: ${mode}\` the proxy refuses the connections of a ${kind}: choose another kind, or the mode Permissive`,
     }),
   ),
   {
     path: 'spec.tls.issuer',
     cel: "(self.tls.issuer.type == 'Secret') == has(self.tls.issuer.secretName)",
-    holds: ({ spec: { tls } }) =>
-      (tls.issuer.type === 'Secret') === (tls.issuer.secretName !== undefined),
     message: 'expected both `type: Secret` and `secretName`, or neither',
   },
   {
     path: 'spec.tls.clientAuth',
     cel: "self.tls.clientAuth == 'None' || has(self.tls.issuer.secretName)",
-    holds: ({ spec: { tls } }) => tls.clientAuth === 'None' || tls.issuer.secretName !== undefined,
     message:
       'certificates of clients are checked against the `ca.crt` of a Secret; set `issuer.secretName`',
   },
-  requiredCertificateRule<ProxySpec>(),
-  authRule<ProxySpec>(),
-  ...Object.entries(reservedProxyKeys).map(([key, why]) => reservedRule<ProxySpec>(key, why)),
-  ...overrideRules<ProxySpec>(),
+  requiredCertificateRule,
+  authRule,
+  ...Object.entries(reservedProxyKeys).map(([key, why]) => reservedRule(key, why)),
+  ...overrideRules,
   versionRule,
 ];
 

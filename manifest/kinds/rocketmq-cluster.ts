@@ -118,64 +118,41 @@ export const clusterRules: readonly Rule<ClusterSpec>[] = [
   {
     path: 'spec.brokerSets',
     cel: 'self.brokerSets.all(set, self.brokerSets.exists_one(other, other.name == set.name))',
-    holds: ({ spec: { brokerSets } }) =>
-      new Set(brokerSets.map(({ name }) => name)).size === brokerSets.length,
     message: 'two sets have the same name; each needs its own',
   },
-  ...bucketRules<ClusterSpec>(),
+  ...bucketRules,
   ...Object.entries({ Secret: 'secretName', CertManager: 'issuerRef' } as const).map(
-    ([type, field]): Rule<ClusterSpec> => ({
+    ([type, field]): Rule => ({
       path: 'spec.tls.issuer',
       cel: `!has(self.tls) || !has(self.tls.issuer) || (has(self.tls.issuer.type) && self.tls.issuer.type == '${type}') == has(self.tls.issuer.${field})`,
-      holds: ({ spec: { tls } }) =>
-        (tls?.issuer?.type === type) === (tls?.issuer?.[field] !== undefined),
       message: `expected both \`type: ${type}\` and \`${field}\`, or neither`,
     }),
   ),
   {
     path: 'spec.tls.issuer.issuerRef',
     cel: '!has(self.tls) || !has(self.tls.issuer) || !has(self.tls.issuer.issuerRef) || has(self.tls.issuer.issuerRef.name)',
-    holds: ({ spec: { tls } }) =>
-      tls?.issuer?.issuerRef === undefined || tls.issuer.issuerRef.name !== undefined,
     message: 'expected the `name` of the issuer',
   },
   {
     path: 'spec.tls.issuer.issuerRef.kind',
     cel: "!has(self.tls) || !has(self.tls.issuer) || !has(self.tls.issuer.issuerRef) || !has(self.tls.issuer.issuerRef.kind) || has(self.tls.issuer.issuerRef.group) || self.tls.issuer.issuerRef.kind in ['Issuer', 'ClusterIssuer']",
-    holds: ({ spec: { tls } }) => {
-      const { kind = 'Issuer', group } = tls?.issuer?.issuerRef ?? {};
-      return group !== undefined || ['Issuer', 'ClusterIssuer'].includes(kind);
-    },
     message: 'expected Issuer or ClusterIssuer, or also the `group` of an external issuer',
   },
   {
     path: 'spec.tls',
     cel: `!has(self.tls) || !has(self.tls.mode) || self.tls.mode == 'Disabled' || ${noServerSets('tls')}`,
-    holds: ({ spec }) =>
-      (spec.tls?.mode ?? 'Disabled') === 'Disabled' ||
-      serversOf(spec).every((one) => one?.tls === undefined),
     message:
       'servers call each other, so they share one `tls`: remove it from `nameServer`, `controller` and `brokerSets`',
   },
   {
     path: 'spec.auth',
     cel: `!has(self.auth) || !has(self.auth.enabled) || !self.auth.enabled || ${noServerSets('auth')} && (!has(self.proxy) || !has(self.proxy.auth))`,
-    holds: ({ spec }) =>
-      spec.auth?.enabled !== true ||
-      [...serversOf(spec), spec.proxy].every((one) => one?.auth === undefined),
     message:
       'all components share one `auth`: remove it from `nameServer`, `controller`, `brokerSets` and `proxy`',
   },
   {
     path: 'spec.auth.issuers',
     cel: `!has(self.auth) || !has(self.auth.issuers) || self.auth.issuers.all(one, has(one.name) && has(one.url) && has(one.audience) && one.name != '${KUBERNETES_ISSUER}' && self.auth.issuers.exists_one(other, has(other.name) && other.name == one.name))`,
-    holds: ({ spec: { auth } }) =>
-      (auth?.issuers ?? []).every(
-        ({ name, url, audience }, index, all) =>
-          ![name, url, audience].includes(undefined) &&
-          name !== KUBERNETES_ISSUER &&
-          all.findIndex((other) => other.name === name) === index,
-      ),
     message: `each needs \`url\`, \`audience\` and a \`name\` of its own, other than ${KUBERNETES_ISSUER}`,
   },
   versionRule,

@@ -75,7 +75,6 @@ export const tenantRules: readonly Rule<TenantSpec>[] = [
   {
     path: 'spec.clusterRef',
     cel: '!has(self.clusterRef.__namespace__)',
-    holds: ({ spec }) => spec.clusterRef.namespace === undefined,
     message: 'a Tenant must be in the namespace of its cluster; leave `namespace` out',
   },
 ];
@@ -85,9 +84,8 @@ export const tenantTransitions: readonly TransitionRule<TenantSpec>[] = [
     path: 'spec.tenantName',
     at: 'root',
     cel: unchangedName('tenantName'),
-    holds: (now, before) => tenantName(now) === tenantName(before),
     message: (_now, before) => `it was ${tenantName(before)} and cannot change`,
     stated: 'it cannot change',
   },
-  clusterReferenceTransition<TenantSpec>(),
+  clusterReferenceTransition,
 ];

@@ -103,15 +103,9 @@ const eitherRules = Object.entries(TOPIC_ATTRIBUTE_FIELDS).map(
   ([field, attribute]): Rule<TopicSpec> => ({
     path: 'spec.attributes',
     cel: `!has(self.${field}) || !('${attribute}' in self.attributes)`,
-    holds: ({ spec }) =>
-      spec[field as keyof TopicSpec] === undefined || !Object.hasOwn(spec.attributes, attribute),
     message: `${attribute} is said by \`${field}\`; leave it out`,
   }),
 );
-
-function isCompacted({ compacted, attributes }: TopicSpec): boolean {
-  return compacted ?? attributes['cleanup.policy'] === 'COMPACTION';
-}
 
 const isCompactedInCel = (spec: string): string =>
   `(has(${spec}.compacted) ? ${spec}.compacted : 'cleanup.policy' in ${spec}.attributes && ${spec}.attributes['cleanup.policy'] == 'COMPACTION')`;
@@ -126,7 +120,6 @@ export const topicRules: readonly Rule<TopicSpec>[] = [
   {
     path: 'spec.queues',
     cel: 'self.queues.write <= self.queues.read',
-    holds: ({ spec: { queues } }) => queues.write <= queues.read,
     message: ({ spec: { queues } }) =>
       `${queues.write} are written and ${queues.read} read: what is written must be read`,
     stated: 'what is written must be read: `write` is at most `read`',
@@ -134,27 +127,22 @@ export const topicRules: readonly Rule<TopicSpec>[] = [
   {
     path: 'spec.attributes',
     cel: "!('message.type' in self.attributes)",
-    holds: ({ spec }) => !Object.hasOwn(spec.attributes, 'message.type'),
     message: 'message.type is said by `messageType`; leave it out',
   },
   {
     path: 'spec.attributes',
     cel: "!('message.idempotent' in self.attributes)",
-    holds: ({ spec }) => !Object.hasOwn(spec.attributes, 'message.idempotent'),
     message: 'message.idempotent is said by `idempotent`; leave it out',
   },
   ...eitherRules,
   {
     path: 'spec.compacted',
     cel: "!has(self.compacted) || !self.compacted || (!has(self.retentionHours) && self.messageType != 'Lite')",
-    holds: ({ spec }) =>
-      spec.compacted !== true || (spec.retentionHours === undefined && spec.messageType !== 'Lite'),
     message: 'a compacted topic cannot have `retentionHours` or `messageType: Lite`',
   },
   {
     path: 'spec.liteExpirationMinutes',
     cel: "!has(self.liteExpirationMinutes) || self.messageType == 'Lite'",
-    holds: ({ spec }) => spec.liteExpirationMinutes === undefined || spec.messageType === 'Lite',
     message: 'it needs `messageType: Lite`',
   },
 ];
@@ -164,14 +152,12 @@ export const topicTransitions: readonly TransitionRule<TopicSpec>[] = [
     path: 'spec.topicName',
     at: 'root',
     cel: unchangedName('topicName'),
-    holds: (now, before) => topicName(now) === topicName(before),
     message: (_now, before) => `it was ${topicName(before)} and cannot change`,
     stated: 'it cannot change',
   },
   {
     path: 'spec.messageType',
     cel: 'self.messageType == oldSelf.messageType',
-    holds: (now, before) => now.spec.messageType === before.spec.messageType,
     message: (_now, before) => `it was ${before.spec.messageType} and cannot change`,
     stated: 'it cannot change',
   },
@@ -179,9 +165,7 @@ export const topicTransitions: readonly TransitionRule<TopicSpec>[] = [
     // This rule ignores a change of only the attribute `cleanup.policy`. Brokers check that change.
     path: 'spec.compacted',
     cel: `(!has(self.compacted) && !has(oldSelf.compacted)) || ${isCompactedInCel('self')} == ${isCompactedInCel('oldSelf')}`,
-    holds: ({ spec: now }, { spec: before }) =>
-      (now.compacted ?? before.compacted) === undefined || isCompacted(now) === isCompacted(before),
     message: 'it cannot change; create another topic',
   },
-  clusterReferenceTransition<TopicSpec>(),
+  clusterReferenceTransition,
 ];

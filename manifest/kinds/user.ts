@@ -117,28 +117,23 @@ export const userRules: readonly Rule<UserSpec>[] = [
   {
     path: 'spec.oidc',
     cel: `!has(self.oidc) || !has(self.serviceAccountName) && self.oidc.issuer != '${KUBERNETES_ISSUER}'`,
-    holds: ({ spec: { oidc, serviceAccountName } }) =>
-      oidc === undefined || (serviceAccountName === undefined && oidc.issuer !== KUBERNETES_ISSUER),
     message: 'for a service account, set only `serviceAccountName`',
   },
   {
     path: 'metadata.name',
     at: 'root',
     cel: `size(self.metadata.name) <= ${NAME_LENGTH_MAX}`,
-    holds: ({ metadata }) => metadata.name.length <= NAME_LENGTH_MAX,
     message: `expected at most ${NAME_LENGTH_MAX} characters`,
   },
   {
     path: 'spec.type',
     cel: "self.type != 'Super' || !has(self.clusterRef.__namespace__)",
-    holds: ({ spec }) => spec.type !== 'Super' || spec.clusterRef.namespace === undefined,
     message:
       'a Super user must be in the namespace of its cluster; leave `clusterRef.namespace` out',
   },
   {
     path: 'spec.tenant',
     cel: "!has(self.tenant) || self.type != 'Super'",
-    holds: ({ spec }) => spec.tenant === undefined || spec.type !== 'Super',
     message: 'a user of a tenant cannot be Super; use `type: TenantAdmin`',
   },
 ];
@@ -148,9 +143,8 @@ export const userTransitions: readonly TransitionRule<UserSpec>[] = [
     path: 'spec.userName',
     at: 'root',
     cel: unchangedName('userName'),
-    holds: (now, before) => userName(now) === userName(before),
     message: (_now, before) => `it was ${userName(before)} and cannot change`,
     stated: 'it cannot change',
   },
-  clusterReferenceTransition<UserSpec>(),
+  clusterReferenceTransition,
 ];

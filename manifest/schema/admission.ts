@@ -2,7 +2,7 @@
  * Rules that a stored object may go on breaking, because it is older than the rule. A new object must
  * obey them, and so must every change of an object that has obeyed them.
  */
-import type { Condition } from './condition.ts';
+import { type Condition, meets } from './condition.ts';
 import type { Problem } from './problem.ts';
 import type { Rule } from './rule.ts';
 
@@ -19,16 +19,17 @@ export function brokenAdmissions(
   before?: unknown,
 ): Problem[] {
   return admissions
-    .filter(({ condition: { holds } }) => !holds(spec) && (before === undefined || holds(before)))
+    .filter(({ condition }) => !meets(spec, condition))
+    .filter(({ condition }) => before === undefined || meets(before, condition))
     .map(({ path, message }) => ({ path, message }));
 }
 
 /** The rule for the API server. A new object counts as one that has obeyed the rule before. */
 export function admissionRule({
   path,
-  condition: { cel },
+  condition,
   message,
 }: Admission): Pick<Rule<never>, 'path' | 'cel'> & { message: string; optionalOldSelf: true } {
-  const both = `[oldSelf.orValue(self), self].map(s, ${cel('s')})`;
+  const both = `[oldSelf.orValue(self), self].map(s, ${condition('s')})`;
   return { path, message, optionalOldSelf: true, cel: `${both} != [oldSelf.hasValue(), false]` };
 }

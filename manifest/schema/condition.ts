@@ -1,76 +1,50 @@
 /**
- * Conditions on a spec that are written once, and give both forms of a rule: CEL and code. A path has
- * dots, and any step of it may be missing. The CEL is dense, because a CRD must fit into the annotation
- * of `kubectl apply`.
+ * Builds conditions on a spec in CEL. A path has dots, and any step of it may be missing. The CEL is
+ * dense, because a CRD must fit into the annotation of `kubectl apply`.
  */
+import { celValue, isTrue } from './cel.ts';
 
-export interface Condition {
-  /** `spec` is the CEL expression of the spec. */
-  readonly cel: (spec: string) => string;
-  readonly holds: (spec: unknown) => boolean;
+/** Returns the condition's CEL, given the CEL expression of the spec. */
+export type Condition = (spec: string) => string;
+
+export function meets(spec: unknown, condition: Condition): boolean {
+  return isTrue(condition('self'), { self: celValue(spec) });
 }
 
 export function has(path: string): Condition {
-  return {
-    cel: (spec) => `${optional(spec, path)}.hasValue()`,
-    holds: (spec) => valueAt(spec, path) !== undefined,
-  };
+  return (spec) => `${optional(spec, path)}.hasValue()`;
 }
 
 /** The flag is true. */
 export function isSet(path: string, fallback = false): Condition {
-  return {
-    cel: (spec) => `${optional(spec, path)}.orValue(${fallback})`,
-    holds: (spec) => (valueAt(spec, path) ?? fallback) === true,
-  };
+  return (spec) => `${optional(spec, path)}.orValue(${fallback})`;
 }
 
 /** The text is one of `values`. A missing text counts as empty. */
 export function is(path: string, ...values: readonly string[]): Condition {
-  return {
-    cel: (spec) => `(${optional(spec, path)}.orValue('') in ['${values.join("','")}'])`,
-    holds: (spec) => values.some((one) => one === (valueAt(spec, path) ?? '')),
-  };
+  return (spec) => `(${optional(spec, path)}.orValue('') in ['${values.join("','")}'])`;
 }
 
 export function startsWith(path: string, prefix: string): Condition {
-  return {
-    cel: (spec) => `${optional(spec, path)}.orValue('').startsWith('${prefix}')`,
-    holds: (spec) => String(valueAt(spec, path)).startsWith(prefix),
-  };
+  return (spec) => `${optional(spec, path)}.orValue('').startsWith('${prefix}')`;
 }
 
-export function not({ cel, holds }: Condition): Condition {
-  return { cel: (spec) => `!${cel(spec)}`, holds: (spec) => !holds(spec) };
+export function not(condition: Condition): Condition {
+  return (spec) => `!${condition(spec)}`;
 }
 
 export function all(...conditions: readonly Condition[]): Condition {
-  return {
-    cel: (spec) => `(${conditions.map(({ cel }) => cel(spec)).join('&&')})`,
-    holds: (spec) => conditions.every(({ holds }) => holds(spec)),
-  };
+  return (spec) => `(${conditions.map((condition) => condition(spec)).join('&&')})`;
 }
 
 export function some(...conditions: readonly Condition[]): Condition {
-  return {
-    cel: (spec) => `(${conditions.map(({ cel }) => cel(spec)).join('||')})`,
-    holds: (spec) => conditions.some(({ holds }) => holds(spec)),
-  };
+  return (spec) => `(${conditions.map((condition) => condition(spec)).join('||')})`;
 }
 
 export function choose(test: Condition, ifSo: Condition, otherwise: Condition): Condition {
-  return {
-    cel: (spec) => `(${test.cel(spec)}?${ifSo.cel(spec)}:${otherwise.cel(spec)})`,
-    holds: (spec) => (test.holds(spec) ? ifSo : otherwise).holds(spec),
-  };
+  return (spec) => `(${test(spec)}?${ifSo(spec)}:${otherwise(spec)})`;
 }
 
 function optional(spec: string, path: string): string {
   return `${spec}.?${path.replaceAll('.', '.?')}`;
-}
-
-function valueAt(spec: unknown, path: string): unknown {
-  return path
-    .split('.')
-    .reduce((inner, step) => (inner as Record<string, unknown> | undefined)?.[step], spec);
 }

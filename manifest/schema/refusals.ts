@@ -4,6 +4,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { TSchema } from 'typebox';
+import { celValue, isTrue } from './cel.ts';
 import { formatPath, withDefaults } from './check.ts';
 import type { Problem } from './problem.ts';
 import type {
@@ -16,8 +17,9 @@ import type {
 } from './rule.ts';
 
 export function brokenRules<Spec>(rules: readonly Rule<Spec>[], manifest: Named<Spec>): Problem[] {
+  const self = scopesOf(manifest);
   return rules
-    .filter((rule) => !rule.holds(manifest))
+    .filter(({ cel, at }) => !isTrue(cel, { self: self[at ?? 'spec'] }))
     .map(({ path, message }) => ({
       path,
       message: typeof message === 'string' ? message : message(manifest),
@@ -29,12 +31,25 @@ export function brokenTransitions<Spec>(
   now: Named<Spec>,
   before: Named<Spec>,
 ): Problem[] {
+  const self = scopesOf(now);
+  const oldSelf = scopesOf(before);
   return rules
-    .filter((rule) => !rule.holds(now, before))
+    .filter(
+      ({ cel, at }) => !isTrue(cel, { self: self[at ?? 'spec'], oldSelf: oldSelf[at ?? 'spec'] }),
+    )
     .map(({ path, message }) => ({
       path,
       message: typeof message === 'string' ? message : message(now, before),
     }));
+}
+
+/** What `self` means in a rule, by the rule's `at`. */
+function scopesOf(manifest: Named<unknown>) {
+  return {
+    root: celValue(manifest),
+    spec: celValue(manifest.spec),
+    config: celValue(valueAt(manifest, ['spec', 'config'])),
+  };
 }
 
 /**
@@ -51,12 +66,12 @@ export function unimplementedFields(
     .filter(({ onlyIn }) => onlyIn !== runner)
     .flatMap(({ path, reason, remedy, works, onlyIn }) => {
       const steps = path.split('.');
-      const value = at(manifest, steps);
+      const value = valueAt(manifest, steps);
       if (works?.some((one) => isDeepStrictEqual(one, value)) === true) return [];
-      const usual = works === undefined ? at(defaults, steps) : NOTHING;
+      const usual = works === undefined ? valueAt(defaults, steps) : NOTHING;
       return differences(value, usual, steps).map((place) => ({
         path: formatPath(place),
-        message: `${show(at(manifest, place))} is not ${POSSIBLE[onlyIn ?? 'nowhere']}: ${reason}; ${remedy}`,
+        message: `${show(valueAt(manifest, place))} is not ${POSSIBLE[onlyIn ?? 'nowhere']}: ${reason}; ${remedy}`,
         isUnimplemented: true,
       }));
     });
@@ -83,7 +98,7 @@ function defaultsOf(schema: TSchema): unknown {
   return withDefaults(schema, { metadata: {}, spec: {} });
 }
 
-function at(value: unknown, steps: readonly string[]): unknown {
+function valueAt(value: unknown, steps: readonly string[]): unknown {
   return steps.reduce<unknown>((inner, step) => (isBlock(inner) ? inner[step] : undefined), value);
 }
 

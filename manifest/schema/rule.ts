@@ -1,8 +1,8 @@
 /**
  * Validation rules that span several fields, as data.
  *
- * `cel` is the condition for the API server. `holds` is the same condition in TypeScript, for manifests
- * that no API server checks. Tests ensure that the two agree.
+ * `cel` is the condition. The API server evaluates it, and `cel.ts` does so for manifests that no API
+ * server has checked.
  *
  * In CEL, `self` is the spec and `oldSelf` the previous spec. A rule that needs the name or the status
  * has `at: 'root'`, and both variables are then the whole object. With `at: 'config'`, `self` is that
@@ -13,14 +13,7 @@
 export interface Named<Spec> {
   readonly metadata: { readonly name: string; readonly namespace: string };
   readonly spec: Spec;
-  readonly status?: RuleStatus | undefined;
-}
-
-/** The fields of a status that rules read. */
-interface RuleStatus {
-  readonly site?: object | undefined;
-  readonly conditions?: readonly { readonly type: string; readonly reason: string }[];
-  readonly components?: readonly { readonly kind: string }[];
+  readonly status?: object | undefined;
 }
 
 /**
@@ -38,21 +31,14 @@ interface Checked {
   readonly at?: 'root' | 'config';
 }
 
-export type Rule<Spec> = Checked &
-  RuleMessage<[manifest: Named<Spec>]> & {
-    readonly holds: (manifest: Named<Spec>) => boolean;
-  };
+export type Rule<Spec = unknown> = Checked & RuleMessage<[manifest: Named<Spec>]>;
 
 /** A rule about changes of an existing object. */
-export type TransitionRule<Spec> = Checked &
-  RuleMessage<[now: Named<Spec>, before: Named<Spec>]> & {
-    readonly holds: (now: Named<Spec>, before: Named<Spec>) => boolean;
-  };
+export type TransitionRule<Spec = unknown> = Checked &
+  RuleMessage<[now: Named<Spec>, before: Named<Spec>]>;
 
 /** A rule by which `gantry up` refuses a change that only the operator can make. */
-export interface LocalTransition<Spec> {
-  readonly path: string;
-  readonly holds: (now: Named<Spec>, before: Named<Spec>) => boolean;
+export interface LocalTransition<Spec> extends Checked {
   readonly message: (now: Named<Spec>, before: Named<Spec>) => string;
 }
 

@@ -14,6 +14,7 @@ import {
   externalNameServers,
   hasElections,
   type Metadata,
+  meets,
 } from '../../manifest/mod.ts';
 import type { Condition, KubeObject } from '../kube/mod.ts';
 
@@ -58,7 +59,7 @@ export function externalTargets({ cluster, external, sets, hasService }: TargetF
 }
 
 function refusesStrangers({ spec }: LiveSet): boolean {
-  return closed().holds(spec);
+  return meets(spec, closed());
 }
 
 function hasCurrentPods({ metadata, status = {} }: LiveSet): boolean {

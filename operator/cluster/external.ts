@@ -7,6 +7,7 @@ import {
   externalService,
   externalServiceName,
   GROUP_PORT,
+  meets,
   type RocketMQCluster,
   refusesStrangers,
   withName,
@@ -90,8 +91,8 @@ export async function expose(
 /** Keeps strangers out while load balancers exist. They may outlive the request to delete them. */
 function keepingClosed(cluster: RocketMQCluster, sets: readonly LiveSet[]): RocketMQCluster {
   const { spec } = cluster;
-  const { holds } = refusesStrangers();
-  if (sets.length === 0 || holds(spec) || !sets.every((set) => holds(set.spec))) return cluster;
+  const isClosed = (one: { readonly spec: object }) => meets(one.spec, refusesStrangers());
+  if (sets.length === 0 || isClosed(cluster) || !sets.every(isClosed)) return cluster;
   const kept = sets.every((set) => set.spec.tls?.clientAuth === 'Required')
     ? ({ tls: { ...spec.tls, mode: 'Enforcing', clientAuth: 'Required' } } as const)
     : { auth: { ...spec.auth, enabled: true, logOnly: false } };

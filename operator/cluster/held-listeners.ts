@@ -5,6 +5,7 @@
  * refuse strangers. One edit may thus turn `auth` on and ask for a load balancer.
  */
 import {
+  meets,
   nameServerListener,
   type PublishedListener,
   proxyListener,
@@ -50,10 +51,10 @@ function held<Given extends Block>(
   live: Running | undefined,
 ): Given {
   if (live === undefined || block.allowUnauthenticated === true) return block;
-  const isClosed = refusesStrangers().holds(live.spec);
-  if (isPublished.holds(live.spec)) {
+  const isClosed = meets(live.spec, refusesStrangers());
+  if (meets(live.spec, isPublished)) {
     // A listener that is open already stays while `auth` goes through its steps.
-    return !isClosed && isAllowed.holds(live.spec)
+    return !isClosed && meets(live.spec, isAllowed)
       ? { ...block, allowUnauthenticated: true }
       : block;
   }

@@ -1,7 +1,7 @@
 /**
- * Every rule exists twice: as CEL for the API server, and as code for manifests that no server
- * checks. This test sends generated specs to a real API server as dry runs, and checks that both
- * refuse the same specs for the same reasons.
+ * The API server evaluates the rules, and a library does so for manifests that no server checks. This
+ * test sends generated specs to a real API server as dry runs, and checks that both refuse the same
+ * specs for the same reasons.
  */
 
 import { isDeepStrictEqual } from 'node:util';

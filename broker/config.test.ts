@@ -83,23 +83,26 @@ test.each([
   expect(load(...assignments).storeHostAddress).toBe(address);
 });
 
-describe('keys that earlier versions accepted with any value', () => {
-  test.each([
-    ['skipPreOnline', 'yes', 'expected true or false'],
-    ['enableSlaveActingMaster', '', 'expected true or false'],
-    ['totalReplicas', '2 # master and slave', 'expected a whole number'],
-    ['fetchNamesrvAddrInterval', '5s', 'expected a whole number'],
-  ] as const)('%s=%s is ignored with a remark', (key, raw, remark) => {
-    const { config, remarks } = loadConfig(brokerSchema, { host, assignments: [`${key}=${raw}`] });
-    expect(config[key]).toBe(load()[key]);
-    expect(remarks).toEqual([expect.stringContaining(remark)]);
-  });
+test.each([
+  ['skipPreOnline', 'yes', 'expected true or false'],
+  ['enableSlaveActingMaster', '', 'expected true or false'],
+  ['enableAutoInSyncReplicas', 'true # while a slave is down', 'expected true or false'],
+  ['totalReplicas', '2 # master and slave', 'expected a whole number'],
+  ['fetchNamesrvAddrInterval', '5s', 'expected a whole number'],
+  ['rmqAddressServerDomain', 'http://lists', 'expected host or host:port'],
+  ['metricsGrpcExporterTarget', 'dns:///collector:4317', 'expected http://host:port'],
+] as const)('%s=%s is ignored in a file, and refused as an argument', (key, raw, remark) => {
+  const text = `${key}=${raw}`;
+  const { config, remarks } = loadConfig(brokerSchema, { host, file: { name: 'it.conf', text } });
+  expect(config[key]).toBe(load()[key]);
+  expect(remarks).toEqual([expect.stringContaining(remark)]);
+  expect(() => load(text)).toThrow(remark);
+});
 
-  test('the members of a DLedger group are checked only in that mode', () => {
-    const members = ['dLegerPeers=0-a:1,1-b:1', 'dLegerSelfId=0', 'preferredLeaderId=none'];
-    expect(load(...members).enableDLegerCommitLog).toBe(false);
-    expect(() => load(...members, 'enableDLegerCommitLog=true')).toThrow('with ids such as n0');
-  });
+test('the members of a DLedger group are checked only in that mode', () => {
+  const members = ['dLegerPeers=0-a:1,1-b:1', 'dLegerSelfId=0', 'preferredLeaderId=none'];
+  expect(load(...members).enableDLegerCommitLog).toBe(false);
+  expect(() => load(...members, 'enableDLegerCommitLog=true')).toThrow('with ids such as n0');
 });
 
 test('a path loses its last slashes, also after a long run of others', () => {

@@ -39,6 +39,9 @@ const LEAST_CAREFUL = new Map([
   ['minInSyncReplicas', '1'],
 ]);
 
+/** Flags that keep more data when they are off, which is what an unreadable value means. */
+const CAREFUL_WHEN_OFF = new Set(['enableAutoInSyncReplicas']);
+
 /** Matches a text that begins like a number and is not an IP address. */
 const NUMBER = /^[-+(]?\d(?!\d*\.\d+\.)/;
 
@@ -97,7 +100,9 @@ function riskOf({ options, elsewhere }: Keys, key: string): string | undefined {
 function holdsAnyway(schema: Keys, key: string, value: string, isMisspelt: boolean): boolean {
   const option = ownMember(schema.options, key);
   if (option === undefined) return readSetting(schema, key, value).kind === 'as it is';
-  if (option.type === 'flag' && !isMisspelt) return /^(?:false|no|off|0)$/i.test(value);
+  if (option.type === 'flag' && !isMisspelt) {
+    return CAREFUL_WHEN_OFF.has(key) || /^(?:false|no|off|0)$/i.test(value);
+  }
   // `brokerIP=10.0.0.1` is not a misspelling of `brokerId`.
   if (isMisspelt && option.type === 'integer' && !NUMBER.test(value)) return true;
   return isMetByDefault(key, option, value);

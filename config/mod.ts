@@ -40,7 +40,6 @@ export {
   host,
   integer,
   isDerived,
-  lenient,
   type Option,
   type Options,
   oneOf,

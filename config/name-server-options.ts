@@ -1,5 +1,5 @@
 /** Options that say how brokers find their name servers. A container passes them to its brokers. */
-import { addresses, type ConfigOf, flag, integer, lenient, text } from './options.ts';
+import { addresses, type ConfigOf, flag, integer, text } from './options.ts';
 
 const period = { java: 'long', min: 100, max: 86_400_000 } as const;
 
@@ -25,34 +25,26 @@ export const nameServerOptions = {
     live: true,
     doc: 'The name servers to register with. A broker registers with each of them.',
   }),
-  fetchNameSrvAddrByDnsLookup: lenient(
-    flag({
-      fallback: false,
-      doc: 'Whether every address of a host name in `namesrvAddr` is a name server of its own, as with a headless Service.',
-    }),
-  ),
-  updateNameServerAddrPeriod: lenient(
-    integer({
-      ...period,
-      fallback: 120_000,
-      doc: 'Milliseconds between two lookups of `fetchNameSrvAddrByDnsLookup`.',
-    }),
-  ),
-  fetchNamesrvAddrByAddressServer: lenient(
-    flag({
-      fallback: false,
-      doc: 'Whether `rmqAddressServerDomain` is asked for the name servers if `namesrvAddr` is empty.',
-    }),
-  ),
-  rmqAddressServerDomain: lenient(addressServer.domain),
+  fetchNameSrvAddrByDnsLookup: flag({
+    fallback: false,
+    doc: 'Whether every address of a host name in `namesrvAddr` is a name server of its own, as with a headless Service.',
+  }),
+  updateNameServerAddrPeriod: integer({
+    ...period,
+    fallback: 120_000,
+    doc: 'Milliseconds between two lookups of `fetchNameSrvAddrByDnsLookup`.',
+  }),
+  fetchNamesrvAddrByAddressServer: flag({
+    fallback: false,
+    doc: 'Whether `rmqAddressServerDomain` is asked for the name servers if `namesrvAddr` is empty.',
+  }),
+  rmqAddressServerDomain: addressServer.domain,
   rmqAddressServerSubGroup: addressServer.subgroup,
-  fetchNamesrvAddrInterval: lenient(
-    integer({
-      ...period,
-      fallback: 10_000,
-      doc: 'Milliseconds between two questions to the address server.',
-    }),
-  ),
+  fetchNamesrvAddrInterval: integer({
+    ...period,
+    fallback: 10_000,
+    doc: 'Milliseconds between two questions to the address server.',
+  }),
 } as const;
 
 type NameServerSettings = ConfigOf<typeof nameServerOptions>;

@@ -229,21 +229,6 @@ export function addresses(row: Row<readonly Address[]>): Option<readonly Address
   };
 }
 
-/**
- * Makes an option ignore invalid values with a warning. Use it for a key that an earlier version
- * accepted with any value, so that files written for that version still work.
- */
-export function lenient<T>(option: Option<T>): Option<T> {
-  return {
-    ...option,
-    read: (raw) => {
-      const reading = option.read(raw);
-      if (!('expected' in reading)) return reading;
-      return { ignored: `it is ignored; expected ${reading.expected}` };
-    },
-  };
-}
-
 export function isDerived<T>(fallback: T | Derived<T>): fallback is Derived<T> {
   return typeof fallback === 'object' && fallback !== null && 'says' in fallback;
 }

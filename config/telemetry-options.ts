@@ -1,6 +1,6 @@
 /** Options of the export to an OpenTelemetry collector. The options for metrics have RocketMQ's names. */
 import type { Address } from '../runtime/mod.ts';
-import { flag, integer, lenient, number, type Option, oneOf, secret, text } from './options.ts';
+import { flag, integer, number, type Option, oneOf, secret, text } from './options.ts';
 
 const FILE = { fallback: '', pattern: /^(?:\/.*)?$/, expected: 'an absolute path' };
 const URL_FORM = /^(?:(?:(https?):\/\/)?(?:([\w.-]+)|\[([\da-fA-F:.]+)\])(?::(\d{1,5}))?\/?)?$/;
@@ -30,45 +30,37 @@ export const metricExportOptions = {
     fallback: 'DISABLE',
     doc: '`PROM` serves `/metrics` on `metricsPromExporterPort` too, where the Java server has it. `OTLP_GRPC` sends the metrics to `metricsGrpcExporterTarget` too.',
   }),
-  metricsGrpcExporterTarget: lenient(
-    target('The OpenTelemetry collector for metrics. Without a scheme, it is `https`.'),
+  metricsGrpcExporterTarget: target(
+    'The OpenTelemetry collector for metrics. Without a scheme, it is `https`.',
   ),
   metricsGrpcExporterHeader: secret({
     fallback: '',
     doc: 'Headers of each export of metrics, as `name:value,name:value`.',
   }),
-  metricGrpcExporterIntervalInMills: lenient(
-    integer({
-      fallback: 60_000,
-      min: 100,
-      max: 86_400_000,
-      java: 'long',
-      doc: 'Milliseconds between two exports of metrics.',
-    }),
-  ),
-  metricGrpcExporterTimeOutInMills: lenient(
-    integer({
-      fallback: 3000,
-      min: 100,
-      max: 600_000,
-      java: 'long',
-      doc: 'Milliseconds that the collector has for one request with metrics.',
-    }),
-  ),
-  metricsInDelta: lenient(
-    flag({
-      fallback: false,
-      doc: 'Whether exported counters and histograms have only what has happened since the last export.',
-    }),
-  ),
-  metricsExportBatchMaxDataPoints: lenient(
-    integer({
-      fallback: 1000,
-      min: 1,
-      max: 1_000_000,
-      doc: 'The most points in one request. A request also ends after 1 MiB.',
-    }),
-  ),
+  metricGrpcExporterIntervalInMills: integer({
+    fallback: 60_000,
+    min: 100,
+    max: 86_400_000,
+    java: 'long',
+    doc: 'Milliseconds between two exports of metrics.',
+  }),
+  metricGrpcExporterTimeOutInMills: integer({
+    fallback: 3000,
+    min: 100,
+    max: 600_000,
+    java: 'long',
+    doc: 'Milliseconds that the collector has for one request with metrics.',
+  }),
+  metricsInDelta: flag({
+    fallback: false,
+    doc: 'Whether exported counters and histograms have only what has happened since the last export.',
+  }),
+  metricsExportBatchMaxDataPoints: integer({
+    fallback: 1000,
+    min: 1,
+    max: 1_000_000,
+    doc: 'The most points in one request. A request also ends after 1 MiB.',
+  }),
   otlpHeaderPath: text({
     ...FILE,
     doc: 'File with headers for the collector, one `name: value` in each line. Changes apply at once. An option of Gantry.',

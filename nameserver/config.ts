@@ -8,7 +8,6 @@ import {
   everyRole,
   flag,
   integer,
-  lenient,
   nameServerElsewhere,
   path,
   port,
@@ -121,12 +120,10 @@ const answers = {
 };
 
 const nameServerOptions = {
-  enableControllerInNamesrv: lenient(
-    flag({
-      fallback: false,
-      doc: 'Also run a controller in this process. It takes its options from the same file.',
-    }),
-  ),
+  enableControllerInNamesrv: flag({
+    fallback: false,
+    doc: 'Also run a controller in this process. It takes its options from the same file.',
+  }),
   ...network,
   ...files,
   ...liveness,

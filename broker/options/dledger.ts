@@ -1,5 +1,5 @@
 /** Options of DLedger groups, whose brokers elect their master among themselves. */
-import { type ConfigOf, flag, integer, lenient, paths, text } from '../../config/mod.ts';
+import { type ConfigOf, flag, integer, paths, text } from '../../config/mod.ts';
 import { type Address, formatAddress, parseAddress } from '../../runtime/mod.ts';
 
 const PEER = /^[A-Za-z]\d{1,6}-\S+:\d{1,5}$/;
@@ -25,12 +25,10 @@ export const dledgerOptions = {
     fallback: '',
     doc: 'The ids of the brokers that should be the master, separated by `;`. Another master hands over when one of them is in sync.',
   }),
-  storePathDLedgerCommitLog: lenient(
-    paths({
-      fallback: '',
-      doc: 'The folder of the DLedger log, if it is not `dledger-<id>/data` in the store’s folder.',
-    }),
-  ),
+  storePathDLedgerCommitLog: paths({
+    fallback: '',
+    doc: 'The folder of the DLedger log, if it is not `dledger-<id>/data` in the store’s folder.',
+  }),
   dLegerElectionTimeoutMillis: integer({
     fallback: 1000,
     min: 100,

@@ -78,10 +78,12 @@ export { StreamConnection, type StreamParts } from './stream-connection.ts';
 export type { StreamWriter } from './stream-writer.ts';
 export { take } from './take.ts';
 export { Certificates, contextOf, type PemFiles, whyUntrusted } from './tls/certificates.ts';
+export { makeCertificate } from './tls/make-certificate.ts';
 export { openSslNameOf, TLS_CIPHERS, TLS_VERSIONS, tlsVersionsOf } from './tls/tls-choice.ts';
 export { TlsError } from './tls/tls-error.ts';
 export { tlsModule } from './tls/tls-module.ts';
 export { namesIn, RECONNECT_BEFORE_MS, type TlsPeer, UNNAMED_PEER } from './tls/tls-peer.ts';
+export type { KeyPair } from './tls/x509.ts';
 export {
   findTypedText,
   readTypedText,
@@ -89,4 +91,3 @@ export {
   requireTypedText,
   typedValueOf,
 } from './typed-text.ts';
-export { type KeyPair, makeCertificate } from './x509.ts';

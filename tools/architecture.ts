@@ -141,7 +141,11 @@ export const httpFiles = ['runtime/http.ts', 'runtime/http-connections.ts', 'run
 /** Packages of others and where each may be used: this table shows what a layer depends on. */
 export const packages: Readonly<Record<string, readonly string[]>> = {
   '@node-rs/crc32': ['protocol/bytes/crc32.ts'],
-  '@exodus/bytes': ['config/file-text.ts'],
+  '@exodus/bytes': ['runtime/typed-text.ts'],
+  '@peculiar/asn1-schema': ['runtime/tls/x509.ts'],
+  '@peculiar/asn1-x509': ['runtime/tls/x509.ts'],
+  'ipaddr.js': ['access/address-range.ts', 'runtime/tls/x509.ts'],
+  'properties-file': ['config/properties.ts'],
   koffi: ['runtime/node/file-system-sync.ts', 'cli/garbage-watch.ts'],
   pino: ['runtime/node/'],
   'prom-client': ['metrics/exposition.ts', 'metrics/event-loop-delay.ts'],

@@ -37,7 +37,8 @@ const bundling: InputOptions = {
 /**
  * Bundles into `folder`, whose `parts/` are replaced: `main.js` is `gantry`, `client.js` is for
  * applications, `broker-thread.js` is a broker in a container, `signature-thread.js` is a broker's
- * second thread, `tier-thread.js` works for tiered storage, and `parts/` holds what they load when they need it. `dashboard/` is the web page.
+ * second thread, `tier-thread.js` works for tiered storage, `x509.js` makes certificates, and `parts/`
+ * holds what they load when they need it. `dashboard/` is the web page.
  * The bill of materials and the notices list what is bundled, what npm installs beside it, and `more`.
  */
 export async function build(folder: string, more: readonly Shipped[] = []): Promise<void> {
@@ -50,6 +51,7 @@ export async function build(folder: string, more: readonly Shipped[] = []): Prom
       'broker-thread': 'cli/container/broker-thread.ts',
       'signature-thread': 'cli/signature-thread.ts',
       'tier-thread': 'cli/tier-thread.ts',
+      x509: 'runtime/tls/x509.ts',
     },
   });
   const { output } = await bundle.write({

@@ -9,12 +9,13 @@ import { DiskError } from '../disk-error.ts';
 import { readBytes } from '../durable-file.ts';
 import type { Runtime } from '../runtime.ts';
 import { requireAsciiValues } from '../typed-text.ts';
-import { type KeyPair, makeCertificate } from '../x509.ts';
+import { makeCertificate } from './make-certificate.ts';
 import { hasOldCipher, openPrivateKey } from './private-key.ts';
 import { contextOptionsOf, type TlsChoice } from './tls-choice.ts';
 import { TlsError } from './tls-error.ts';
 import { tlsModule } from './tls-module.ts';
 import { namesIn } from './tls-peer.ts';
+import type { KeyPair } from './x509.ts';
 
 const RELOAD_MS = 5_000;
 const PEM_BLOCK =

@@ -23,7 +23,7 @@ test.each([1, 20, 3000])('an authority signs a certificate with %d host names', 
   const issuer = makeCertificate({ commonName: 'authority', nowMs, validDays: 10 });
   const other = makeCertificate({ commonName: 'authority', nowMs, validDays: 10 });
   const hosts = Array.from({ length: count }, (_, at) => `*.group-${at}.shop.example`);
-  const names = [...hosts, '192.0.2.7'];
+  const names = [...hosts, '192.0.2.7', '2001:db8::7'];
   const { cert } = makeCertificate({ commonName: 'servers', names, nowMs, validDays: 1, issuer });
   const [leaf, authority] = [new X509Certificate(cert), new X509Certificate(issuer.cert)];
   expect([leaf.ca, authority.ca]).toEqual([false, true]);
@@ -31,4 +31,5 @@ test.each([1, 20, 3000])('an authority signs a certificate with %d host names', 
   expect(leaf.checkIssued(new X509Certificate(other.cert))).toBe(false);
   expect(leaf.checkHost(`pod.group-${count - 1}.shop.example`)).toBeDefined();
   expect(leaf.checkIP('192.0.2.7')).toBeDefined();
+  expect(leaf.checkIP('2001:db8::7')).toBeDefined();
 });

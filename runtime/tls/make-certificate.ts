@@ -1,0 +1,13 @@
+/**
+ * Loads `x509.ts` when the first certificate is made, because its library would slow every start. It is
+ * loaded synchronously: a server makes its self-signed certificate while it accepts a connection.
+ */
+import type * as X509 from './x509.ts';
+
+/** In the build, this file is in `dist/parts/`. */
+const FILE = import.meta.url.endsWith('.ts') ? './x509.ts' : '../x509.js';
+
+export function makeCertificate(request: X509.CertificateRequest): X509.KeyPair {
+  const load = process.getBuiltinModule('node:module').createRequire(import.meta.url);
+  return (load(FILE) as typeof X509).makeCertificate(request);
+}

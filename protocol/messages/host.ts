@@ -66,26 +66,23 @@ export function findIp(text: string): Buffer | undefined {
 }
 
 function findIpv6(text: string): Buffer | undefined {
-  const halves = text.replace(/%.*/s, '').split('::');
-  if (halves.length > 2) return undefined;
-  const [head, tail] = halves.map((half) => (half === '' ? [] : half.split(':')));
-  const missing = 8 - (head?.length ?? 0) - (tail?.length ?? 0);
-  if (tail === undefined ? missing !== 0 : missing < 1) return undefined;
-  const groups = [...(head ?? []), ...Array<string>(missing).fill('0'), ...(tail ?? [])];
-  if (!groups.every((group) => /^[\da-f]{1,4}$/i.test(group))) return undefined;
-  const bytes = Buffer.alloc(16);
-  groups.forEach((group, index) => bytes.writeUInt16BE(Number.parseInt(group, 16), index * 2));
-  return bytes;
+  const shortest = findShortestIpv6(text.replace(/%.*/s, ''));
+  if (shortest === undefined) return undefined;
+  const [head = '', tail = ''] = shortest
+    .split('::')
+    .map((half) => half.replaceAll(/([^:]+):?/g, (_, group: string) => group.padStart(4, '0')));
+  return Buffer.from(head + tail.padStart(32 - head.length, '0'), 'hex');
 }
 
 /** Formats the address for people and for `ip:port` fields. IPv6 is written in its shortest form. */
 export function formatIp(address: Buffer): string {
   if (address.length === 4) return `${address[0]}.${address[1]}.${address[2]}.${address[3]}`;
-  const groups = Array.from({ length: 8 }, (_, index) => address.readUInt16BE(index * 2));
-  const text = groups.map((group) => group.toString(16)).join(':');
-  const zeros = [...text.matchAll(/(?:^|:)0(?::0)+(?=:|$)/g)].map((match) => match[0]);
-  const longest = zeros.toSorted((a, b) => b.length - a.length)[0];
-  if (longest === undefined) return text;
-  const shortened = text.replace(longest, '::').replace(':::', '::');
-  return shortened;
+  const longest = address.toString('hex').replaceAll(/.{4}(?!$)/g, '$&:');
+  return findShortestIpv6(longest) ?? longest;
+}
+
+/** Node's parser of URLs checks and shortens the address, because the client may contain no library. */
+function findShortestIpv6(text: string): string | undefined {
+  if (!/^[\da-f:]+$/i.test(text)) return undefined;
+  return URL.parse(`http://[${text}]`)?.hostname.slice(1, -1);
 }

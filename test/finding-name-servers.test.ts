@@ -95,5 +95,5 @@ test('a proxy takes its name servers from namesrvDomain', () =>
     expect(await world.knowing(5000, ['proxy:8080'])).toEqual([]);
     lists.list('names1:9876');
     expect(await world.knowing(60_000, ['proxy:8080'])).toEqual(['proxy:8080']);
-    expect(lists.requests[0]).toBe('GET /rocketmq/shop HTTP/1.0');
+    expect(lists.requests[0]).toBe('GET /rocketmq/shop HTTP/1.1');
   }));

@@ -1,10 +1,12 @@
 /**
  * Asks RocketMQ's address server for the name servers: a plain HTTP server, whose answer begins with
- * a line like `10.0.0.1:9876;10.0.0.2:9876`. The request is HTTP/1.0, so the answer is never in
- * chunks and ends with the connection.
+ * a line like `10.0.0.1:9876;10.0.0.2:9876`.
  */
+import { NO_BODY } from '../../protocol/mod.ts';
 import {
   type Address,
+  exchange,
+  formatAddress,
   NetworkError,
   parseAddress,
   type Runtime,
@@ -27,51 +29,38 @@ export async function askAddressServer(
   runtime: Runtime,
   { domain, subgroup }: AddressServer,
 ): Promise<Address[]> {
-  const address = parseAddress(domain) ?? { host: domain, port: DEFAULT_PORT };
-  const [host, path] = [`${address.host}:${address.port}`, `/rocketmq/${subgroup || 'nsaddr'}`];
-  const request = `GET ${path} HTTP/1.0\r\nHost: ${host}\r\nConnection: close\r\n\r\n`;
-  const found = readAnswer(await exchange(plainOf(runtime), address, request));
-  if (typeof found !== 'string') return found;
-  throw new NetworkError('Other', `Cannot get name servers from http://${host}${path}: ${found}`);
-}
-
-async function exchange(
-  { clock, network }: Runtime,
-  address: Address,
-  request: string,
-): Promise<string> {
-  const { promise, resolve, reject } = Promise.withResolvers<string>();
-  const fail = (why: string): void => {
-    reject(new NetworkError('Other', `Cannot read the answer of ${address.host}: ${why}`));
-  };
-  let answer = '';
-  const events = {
-    onData: (bytes: Buffer): void => {
-      if (answer.length + bytes.length <= ANSWER_BYTES_MAX) answer += bytes.toString('latin1');
-      else fail(`it is longer than ${ANSWER_BYTES_MAX} bytes`);
-    },
-    onDrain: () => undefined,
-    onClose: (error?: Error) => (error === undefined ? resolve(answer) : fail(error.message)),
-  };
-  const connection = await network.dial(address, events, TIMEOUT_MS);
-  const timer = clock.after(TIMEOUT_MS, () => fail(`it did not end within ${TIMEOUT_MS} ms`));
-  connection.write(Buffer.from(request));
+  const host = formatAddress(parseAddress(domain) ?? { host: domain, port: DEFAULT_PORT });
+  const url = `http://${host}/rocketmq/${subgroup || 'nsaddr'}`;
   try {
-    return await promise;
-  } finally {
-    timer.cancel();
-    connection.destroy();
+    return readList(await download(plainOf(runtime), host, url));
+  } catch (error) {
+    if (!(error instanceof NetworkError)) throw error;
+    const message = `Cannot get name servers from ${url}: ${error.message}`;
+    throw new NetworkError(error.code, message, { cause: error });
   }
 }
 
-/** The name servers, or what is wrong with the answer. */
-export function readAnswer(answer: string): Address[] | string {
-  const [, head = '', status = 'missing', body = ''] =
-    /^(HTTP\/1\.\d (\d{3}).*?)\r\n\r\n(.*)$/s.exec(answer) ?? [];
-  if (status !== '200') return `its status is ${status}, expected 200`;
-  if (body.length < Number(/^content-length: *(\d+)/im.exec(head)?.[1])) return 'it is cut off';
+async function download(runtime: Runtime, host: string, location: string): Promise<string> {
+  const url = URL.parse(location) ?? refuse('it is no valid URL');
+  const patience = new AbortController();
+  const timer = runtime.clock.after(TIMEOUT_MS, () => {
+    patience.abort(new NetworkError('TimedOut', `it did not end within ${TIMEOUT_MS} ms`));
+  });
+  const { status, body } = await exchange(
+    { runtime, authorities: undefined, signal: patience.signal },
+    { url, method: 'GET', headers: { host }, body: NO_BODY, answerBytesMax: ANSWER_BYTES_MAX },
+  ).finally(() => timer.cancel());
+  return status === 200 ? body.toString() : refuse(`its status is ${status}, expected 200`);
+}
+
+/** Reads the name servers from the body of an answer. Throws a `NetworkError`. */
+export function readList(body: string): Address[] {
   const parts = splitAddresses(body.trim().split(/[\r\n]/, 1)[0] ?? '');
   const found = parts.flatMap((part) => parseAddress(part) ?? []).filter(({ port }) => port > 0);
   if (found.length > 0 && found.length === parts.length) return found;
-  return 'expected addresses as host:port, separated by ";"';
+  return refuse('expected addresses as host:port, separated by ";"');
+}
+
+function refuse(reason: string): never {
+  throw new NetworkError('Other', reason);
 }

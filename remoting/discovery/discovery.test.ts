@@ -24,18 +24,25 @@ test("the request is RocketMQ's, and the first line of the answer counts", () =>
     expect((await ask(runtime)).map(formatAddress)).toEqual(['a:1', 'b:2']);
     await ask(runtime, 'shop');
     expect(server.requests).toEqual([
-      'GET /rocketmq/nsaddr HTTP/1.0',
-      'GET /rocketmq/shop HTTP/1.0',
+      'GET /rocketmq/nsaddr HTTP/1.1',
+      'GET /rocketmq/shop HTTP/1.1',
     ]);
+  }));
+
+test('an answer may come in chunks', () =>
+  inWorld(async (runtime, server) => {
+    const chunks = '2\r\na:\r\n1\r\n1\r\n0\r\n\r\n';
+    server.answer = `HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n${chunks}`;
+    expect((await ask(runtime)).map(formatAddress)).toEqual(['a:1']);
   }));
 
 test.each([
   ['HTTP/1.1 404 Not Found\r\n\r\na:1', 'its status is 404'],
-  ['a:1', 'its status is missing'],
+  ['a:1', 'Parse Error'],
   ['HTTP/1.1 200 OK\r\n\r\n', 'expected addresses'],
   ['HTTP/1.1 200 OK\r\n\r\na:1;<html>', 'expected addresses'],
-  ['HTTP/1.1 200 OK\r\nContent-Length: 6\r\n\r\na:98', 'it is cut off'],
-  [`HTTP/1.1 200 OK\r\n\r\n${'a:1;'.repeat(5000)}`, 'it is longer than'],
+  ['HTTP/1.1 200 OK\r\nContent-Length: 6\r\n\r\na:98', 'the answer is cut'],
+  [`HTTP/1.1 200 OK\r\n\r\n${'a:1;'.repeat(5000)}`, 'the answer has over'],
   [undefined, 'it did not end within'],
 ])('a wrong answer is refused (%#)', (answer, why) =>
   inWorld(async (runtime, server) => {

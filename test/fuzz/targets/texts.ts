@@ -20,8 +20,8 @@ import {
 import { StatusError } from '../../../proxy/api/status.ts';
 import { parseTransactionId } from '../../../proxy/api/transaction-id.ts';
 import { parseReceiptHandle } from '../../../proxy/receiving/receipt-handle.ts';
-import { readAnswer } from '../../../remoting/discovery/address-server.ts';
-import { parseAddress, splitAddresses } from '../../../runtime/mod.ts';
+import { readList } from '../../../remoting/discovery/address-server.ts';
+import { NetworkError, parseAddress, splitAddresses } from '../../../runtime/mod.ts';
 import { type Parsers, textParser } from '../parser.ts';
 
 const HANDLE = '100 1700000000000 60000 3 0 broker-a 2 101';
@@ -60,7 +60,7 @@ export const parsers: Parsers = {
     (text) => splitAddresses(text).map(parseAddress),
     ['a:1;[::1]:2, 2001:db8::1:3'],
   ),
-  addressServer: textParser(readAnswer, ['HTTP/1.1 200 OK\r\nContent-Length: 7\r\n\r\na:1;b:2']),
+  addressServer: textParser(readList, [' a:1;b:2\r\nc:3'], NetworkError),
   time: textParser(
     (text) => [parseTime(text), parseTypedTime(text, 'UTC')],
     ['2030-01-31T12:00:00.5+01:00', '2030-01-31 12:00', '1700000000000'],

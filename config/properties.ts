@@ -3,6 +3,7 @@
  * `!`; `=`, `:` or blanks between key and value; `\` escapes; continued lines. Each entry keeps the
  * number of its first line, so that an error can name its place.
  */
+import { Properties } from 'properties-file/parser';
 
 export interface Entry {
   readonly key: string;
@@ -18,27 +19,25 @@ export interface Parsed {
   readonly malformed: readonly { readonly line: number; readonly message: string }[];
 }
 
-interface LogicalLine {
-  readonly text: string;
-  readonly line: number;
-  /** The number of the first physical line after this logical line, counted from 1. */
-  readonly next: number;
-}
-
-const ESCAPE = /\\(?:u([\da-fA-F]{4})|([^]))/g;
-const ESCAPES: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', f: '\f' };
+const LINE_END = /\r\n|\r|\n/;
+/** Matches any escape. Its group is set for a `\u` without its digits. */
+const ESCAPE = /\\(?:(u)(?![\da-fA-F]{4})|[^])/g;
+const MALFORMED = '\\u is not followed by four hexadecimal digits';
 
 export function parseProperties(text: string): Parsed {
-  const entries: Entry[] = [];
-  const malformed: { line: number; message: string }[] = [];
-  for (const { text: joined, line, next } of logicalLines(text)) {
-    const { key, value } = splitEntry(joined);
-    for (const [escape] of `${key} ${value}`.matchAll(ESCAPE)) {
-      if (escape !== '\\u') continue;
-      malformed.push({ line, message: `${escape} is not followed by four hexadecimal digits` });
-    }
-    entries.push({ key: unescape(key), value: unescape(value), line, next });
-  }
+  // The library throws at a malformed escape and names no line, so it gets the text without them.
+  const lines = text.split(LINE_END);
+  const mended = lines.map((line) => line.replace(ESCAPE, (whole, u?: string) => u ?? whole));
+  const entries = new Properties(mended.join('\n'))
+    .getProperties()
+    // A line with only a backslash is no entry.
+    .filter(({ key, separatorChar }) => key !== '' || separatorChar !== undefined)
+    .map(({ key, value, startingLineNumber, endingLineNumber }) => {
+      return { key, value, line: startingLineNumber, next: endingLineNumber + 1 };
+    });
+  const isMalformed = ({ line, next }: Entry): boolean =>
+    mended.slice(line - 1, next - 1).some((one, at) => one !== lines[line - 1 + at]);
+  const malformed = entries.filter(isMalformed).map(({ line }) => ({ line, message: MALFORMED }));
   return { entries, malformed };
 }
 
@@ -60,12 +59,9 @@ export function formatAnswer(entries: Iterable<readonly [string, string]>): stri
  * repeated key is kept once; a new key is added at the end.
  */
 export function editProperties(text: string, changes: ReadonlyMap<string, string>): string {
-  const physical = text.split(/\r\n|\r|\n/);
+  const physical = text.split(LINE_END);
   if (physical.at(-1) === '') physical.pop();
-  const entries = [...logicalLines(text)].map((entry) => ({
-    ...entry,
-    key: unescape(splitEntry(entry.text).key),
-  }));
+  const { entries } = parseProperties(text);
   const places = new Map(entries.map(({ key, line }) => [key, line]));
   const kept: (string | string[])[] = [];
   let copied = 0;
@@ -85,43 +81,6 @@ export function editProperties(text: string, changes: ReadonlyMap<string, string
       .flat()
       .map((line) => `${line}\n`)
       .join('') + formatProperties(added)
-  );
-}
-
-/** Joins continued lines, and skips blank lines and comments. */
-function* logicalLines(text: string): Generator<LogicalLine> {
-  const physical = text.split(/\r\n|\r|\n/);
-  let index = 0;
-  while (index < physical.length) {
-    const line = index + 1;
-    let last = (physical[index++] ?? '').replace(/^[ \t\f]+/, '');
-    if (last.startsWith('#') || last.startsWith('!')) continue;
-    let joined = '';
-    while (/(?<!\\)(?:\\\\)*\\$/.test(last)) {
-      joined += last.slice(0, -1);
-      last = index === physical.length ? '' : (physical[index++] ?? '').replace(/^[ \t\f]+/, '');
-    }
-    joined += last;
-    // A continued line that contains only blanks is not an entry.
-    if (joined !== '') yield { text: joined, line, next: index + 1 };
-  }
-}
-
-/** Splits at the first unescaped separator. Key and value keep their escapes. */
-function splitEntry(joined: string): { key: string; value: string } {
-  let end = 0;
-  while (end < joined.length && !/[=: \t\f]/.test(joined.charAt(end))) {
-    end += joined.charAt(end) === '\\' ? 2 : 1;
-  }
-  const value = joined.slice(end).replace(/^[ \t\f]*[=:]?[ \t\f]*/, '');
-  return { key: joined.slice(0, end), value };
-}
-
-function unescape(escaped: string): string {
-  return escaped.replace(ESCAPE, (_whole, hex: string | undefined, letter: string | undefined) =>
-    hex === undefined
-      ? (ESCAPES[letter ?? ''] ?? letter ?? '')
-      : String.fromCharCode(Number.parseInt(hex, 16)),
   );
 }
 

@@ -7,18 +7,19 @@ import { join } from 'node:path';
 import { CommandError } from '../command/mod.ts';
 import { parseProperties } from '../config/mod.ts';
 import type { Security, StateFolder } from '../local/mod.ts';
-import { requireAsciiValues, typedValueOf } from '../runtime/mod.ts';
+import { decodeFile, requireAsciiValues, requireTypedText, typedValueOf } from '../runtime/mod.ts';
 
 export function securityIn(file: string): Security {
   const options = new Map(
-    parseProperties(read(file)).entries.map(({ key, value }) => [key, value]),
+    parseProperties(read(file, decodeFile)).entries.map(({ key, value }) => [key, value]),
   );
   const fileOf = (option: string): string | undefined => {
     const path = options.get(option);
-    return path ? read(path) : undefined;
+    return path ? read(path, requireAsciiValues) : undefined;
   };
   const user = options.get('adminUserPath') || options.get('serverUserPath');
-  const partOf = (name: string): string => typedValueOf(read(join(user ?? '', name)));
+  const partOf = (name: string): string =>
+    typedValueOf(read(join(user ?? '', name), requireTypedText));
   return {
     ...(user && { credentials: { accessKey: partOf('username'), secretKey: partOf('password') } }),
     ...(options.get('useTLS') === 'true' && {
@@ -41,9 +42,9 @@ export function localSecurity(folder: StateFolder): Security {
   return file !== undefined && existsSync(file) ? securityIn(file) : {};
 }
 
-function read(file: string): string {
+function read(file: string, decode: (bytes: Buffer, name: string) => string): string {
   try {
-    return requireAsciiValues(readFileSync(file), file);
+    return decode(readFileSync(file), file);
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
     throw new CommandError('NotFound', `Cannot read a file for the connection: ${reason}`, {

@@ -4,10 +4,18 @@
  * that file is read-only, for example because Kubernetes mounts it, the changes apply only until the
  * next restart. So do changes of options that an argument or variable sets. The outcome reports both.
  */
-import { type Disk, DiskError, type Log, readBytes, replaceFile } from '../runtime/mod.ts';
+import {
+  type Disk,
+  DiskError,
+  decodeFile,
+  findMisreadLine,
+  type Log,
+  NOT_UTF8,
+  readBytes,
+  replaceFile,
+} from '../runtime/mod.ts';
 import { opensServerPorts } from './access-options.ts';
 import { ConfigError } from './config-error.ts';
-import { decodeFile, findMisreadLine, NOT_UTF8 } from './file-text.ts';
 import { findUndecoded } from './lost-lines.ts';
 import type { ConfigOf, Options } from './options.ts';
 import { editProperties, parseProperties } from './properties.ts';

@@ -1,5 +1,5 @@
 /** Reads a JSON file of settings, such as `rmq-proxy.json`: one object with plain values. */
-import { decodeFile, findMisreadLine, NOT_UTF8 } from './file-text.ts';
+import { decodeFile, findMisreadLine, NOT_UTF8 } from '../runtime/mod.ts';
 import type { FileReading, SettingsFile } from './settings-file.ts';
 
 /**

@@ -2,7 +2,7 @@
  * Finds lines of a settings file that a person sees, but that the parser does not read as settings. A
  * server must not start without them, because they may ask for protection.
  */
-import { decodeFile } from './file-text.ts';
+import { decodeFile } from '../runtime/mod.ts';
 import { isGuarded } from './mistakes.ts';
 import type { Entry } from './properties.ts';
 import { bareValue } from './risky-words.ts';

@@ -13,7 +13,6 @@ export {
 export { changeSettings } from './change-settings.ts';
 export { ConfigError, type Problem } from './config-error.ts';
 export { everyRole } from './every-role.ts';
-export { decodeFile, findMisreadLine, isMisread, NOT_UTF8 } from './file-text.ts';
 export { readJsonSettings } from './json-settings.ts';
 export { brokerElsewhere } from './known-elsewhere/broker.ts';
 export { containerElsewhere } from './known-elsewhere/container.ts';

@@ -2,8 +2,8 @@
  * Reads RocketMQ's properties file into settings with their places. Lines that look like comments
  * of other languages are skipped: RocketMQ reads them as unknown keys and ignores them too.
  */
+import { decodeFile, isMisread, NOT_UTF8 } from '../runtime/mod.ts';
 import type { Problem } from './config-error.ts';
-import { decodeFile, isMisread, NOT_UTF8 } from './file-text.ts';
 import { findSwallowed, findUndecoded } from './lost-lines.ts';
 import { type Entry, parseProperties } from './properties.ts';
 import type { Note } from './remarks.ts';

@@ -2,9 +2,12 @@
  * The parsed contents of a file that may change, such as a mounted Secret. The file is read again on
  * use, at most every few seconds. If it has become invalid, the last valid contents are kept.
  */
-import { ConfigError, decodeFile, isMisread, NOT_UTF8 } from '../config/mod.ts';
+import { ConfigError } from '../config/mod.ts';
 import {
   DiskError,
+  decodeFile,
+  isMisread,
+  NOT_UTF8,
   type Runtime,
   readBytes,
   SampledWarning,

@@ -4,12 +4,12 @@
  */
 import { basename, resolve } from 'node:path';
 import { CommandError } from '../command/mod.ts';
-import { checkTls, decodeFile, type Host, type Options, tlsOptions } from '../config/mod.ts';
+import { checkTls, type Host, type Options, tlsOptions } from '../config/mod.ts';
 import { brokerFilesOf, containerSchema, INHERITED_KEYS } from '../container/mod.ts';
 import { controllerSchema } from '../controller/mod.ts';
 import { nameServerSchema } from '../nameserver/mod.ts';
 import { proxySchema } from '../proxy/mod.ts';
-import { type Disk, readBytes } from '../runtime/mod.ts';
+import { type Disk, decodeFile, readBytes } from '../runtime/mod.ts';
 import { surveyResources } from './apache-operator.ts';
 import { judgeOwnDisk } from './disks.ts';
 import { addControllerSteps } from './extra-steps.ts';

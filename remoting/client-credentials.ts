@@ -1,6 +1,12 @@
 /** Credentials as an application passes them. */
 import { type Credentials, Failure } from '../protocol/mod.ts';
-import { DiskError, type Runtime, readTypedText, SampledWarning } from '../runtime/mod.ts';
+import {
+  DiskError,
+  type Runtime,
+  readBytes,
+  requireAsciiValues,
+  SampledWarning,
+} from '../runtime/mod.ts';
 
 export interface ClientCredentials extends Omit<Credentials, 'secretKey'> {
   /** The password. Leave it out if a token or a client certificate signs the user in. */
@@ -51,7 +57,7 @@ function watchToken(runtime: Runtime, path: string): () => string {
 }
 
 function readToken({ disk }: Runtime, path: string): string {
-  const token = readTypedText(disk, path).trim();
+  const token = requireAsciiValues(readBytes(disk, path), path).trim();
   if (/^[\w-]+\.[\w-]+\.[\w-]+$/.test(token)) return token;
   throw new Failure(
     'InvalidParameter',

@@ -85,7 +85,10 @@ export { tlsModule } from './tls/tls-module.ts';
 export { namesIn, RECONNECT_BEFORE_MS, type TlsPeer, UNNAMED_PEER } from './tls/tls-peer.ts';
 export type { KeyPair } from './tls/x509.ts';
 export {
-  findTypedText,
+  decodeFile,
+  findMisreadLine,
+  isMisread,
+  NOT_UTF8,
   readTypedText,
   requireAsciiValues,
   requireTypedText,

@@ -1,30 +1,40 @@
 /**
- * Reads text that a person has saved: passwords, keys, certificates, tokens and JSON. Only UTF-8 is
- * accepted, because a wrong guess would silently give another password.
+ * Turns a file that a person has saved into text, as the Encoding Standard does: UTF-8, or UTF-16 with a
+ * byte order mark. Other encodings, such as Latin-1 and GBK, leave marks in the text. Readers accept
+ * those in comments and refuse them elsewhere, because a guess could change a path or a password.
  */
+import { isUtf8 } from 'node:buffer';
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 import type { Disk } from './disk.ts';
 import { DiskError } from './disk-error.ts';
 import { readBytes } from './durable-file.ts';
 
-const decoder = new TextDecoder('utf-8', { fatal: true });
+export const NOT_UTF8 = 'this is not text in UTF-8: save the file as UTF-8';
 
-/** The text without a byte order mark; undefined if the bytes are not text in UTF-8. */
-export function findTypedText(bytes: Uint8Array): string | undefined {
-  // Text has no zeros. UTF-16 has them, and may be valid UTF-8 otherwise.
-  if (bytes.includes(0)) return undefined;
-  try {
-    return decoder.decode(bytes);
-  } catch {
-    return undefined;
-  }
+export function decodeFile(bytes: Uint8Array): string {
+  return legacyHookDecode(bytes);
 }
 
-/** Throws `DiskError`, like any file that cannot be read. `name` says where the bytes come from. */
+/** Whether the text has a byte that could not be decoded, or a zero, as UTF-16 without its mark has. */
+export function isMisread(text: string): boolean {
+  return text.includes('\ufffd') || text.includes('\0');
+}
+
+/** The number of the first line that `isMisread`. */
+export function findMisreadLine(text: string): number | undefined {
+  return text.split(/\r\n|\r|\n/).findIndex(isMisread) + 1 || undefined;
+}
+
+/**
+ * For files without comments, such as passwords and JSON. Throws `DiskError`, like any file that cannot
+ * be read. `name` says where the bytes come from.
+ */
 export function requireTypedText(bytes: Uint8Array, name: string): string {
-  const text = findTypedText(bytes);
-  if (text !== undefined) return text;
-  const reason = 'it is not text in UTF-8. Save it as UTF-8, not as UTF-16 ("Unicode") or ANSI';
-  throw new DiskError('Other', `Cannot read ${name}: ${reason}`);
+  const text = decodeFile(bytes);
+  // A password may itself contain the mark for a byte that could not be decoded.
+  const isWrong = isUtf8(bytes) ? text.includes('\0') : isMisread(text);
+  if (isWrong) throw new DiskError('Other', `Cannot read ${name}: ${NOT_UTF8}`);
+  return text;
 }
 
 /** Returns an empty string if the file is missing. */
@@ -37,7 +47,11 @@ export function typedValueOf(text: string): string {
   return text.replace(/^\uFEFF|(?<![\r\n])[\r\n]+$/g, '');
 }
 
-/** For PEM and key files. Their values are ASCII, so their comments may be in any code page. */
+/**
+ * For files that tools write: PEM, keys and tokens. Their values are ASCII, so they need no decoder, and
+ * their comments may be in any code page. The client reads only such files, and so needs no library.
+ */
 export function requireAsciiValues(bytes: Buffer, name: string): string {
-  return requireTypedText(Buffer.from(bytes.toString()), name);
+  if (bytes.includes(0)) throw new DiskError('Other', `Cannot read ${name}: ${NOT_UTF8}`);
+  return bytes.toString().replace(/^\uFEFF/, '');
 }

@@ -9,7 +9,6 @@ import {
   PAGE_FOLDER,
   QUICKSTART,
 } from '../../command/mod.ts';
-import { decodeFile } from '../../config/mod.ts';
 import {
   type ClusterStatus,
   checkVersion,
@@ -29,7 +28,7 @@ import {
   requireAddresses,
   requirePage,
 } from '../../local/planning/mod.ts';
-import { type Address, parseAddress } from '../../runtime/mod.ts';
+import { type Address, decodeFile, parseAddress } from '../../runtime/mod.ts';
 import { readBytes } from '../configuration.ts';
 import { localSecurity } from '../connect-as.ts';
 import { Progress, print } from '../output.ts';

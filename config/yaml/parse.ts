@@ -3,6 +3,7 @@
  * quadratic time for keys and aliases. So this file checks keys and expands aliases itself, in one
  * pass.
  */
+
 import {
   type Alias,
   type Document,
@@ -20,7 +21,7 @@ import {
   type YAMLError,
   YAMLParseError,
 } from 'yaml';
-import { isMisread, NOT_UTF8 } from '../file-text.ts';
+import { isMisread, NOT_UTF8 } from '../../runtime/mod.ts';
 
 /** Maximum nesting depth. The deepest common value is a pod template, with about 15 levels. */
 const LEVELS_MAX = 64;

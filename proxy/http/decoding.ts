@@ -1,5 +1,5 @@
 /** Turns the query and the body of a request into values of JSON, which `fields.ts` then checks. */
-import { findTypedText } from '../../runtime/mod.ts';
+import { isUtf8 } from 'node:buffer';
 import { quoted, StatusError } from '../api/status.ts';
 import { type Field, type Fields, refuseName } from './fields.ts';
 
@@ -76,9 +76,10 @@ export function decodeJson(body: Buffer): unknown {
   if (body.length > VALUES_MAX && countValues(body) > VALUES_MAX) {
     refuseJson(`expected at most ${VALUES_MAX} values`);
   }
-  const text = findTypedText(body) ?? refuseJson('expected UTF-8');
+  // UTF-16 has zeros, and may be valid UTF-8 otherwise.
+  if (!isUtf8(body) || body.includes(0)) refuseJson('expected UTF-8');
   try {
-    return JSON.parse(text);
+    return JSON.parse(body.toString().replace(/^\uFEFF/, ''));
   } catch (error) {
     // Use only the position. The rest of the error quotes the body, which must not reach the log.
     const position = /at position \d+/.exec((error as Error).message)?.[0] ?? 'somewhere';

@@ -155,7 +155,7 @@ export const targets: Readonly<Record<string, Target>> = {
     sources: [
       'config/properties.ts',
       'config/json-settings.ts',
-      'config/file-text.ts',
+      'runtime/typed-text.ts',
       'config/settings-file.ts',
       'config/load.ts',
       'config/read-setting.ts',

@@ -2,13 +2,14 @@
  * Reads a file with users: a `plain_acl.yml`, or what `user export` writes. Such files contain
  * passwords, so no error quotes their content.
  */
+
 import { visit } from 'yaml';
 import { type FoundUsers, usersOfPlainAcl } from '../../../admin/mod.ts';
 import { CommandError } from '../../../command/mod.ts';
-import { decodeFile, findMisreadLine } from '../../../config/mod.ts';
 import { describeYamlError, parseYaml } from '../../../config/yaml/mod.ts';
 import { userTable } from '../../../protocol/bodies/mod.ts';
 import { Failure } from '../../../protocol/mod.ts';
+import { decodeFile, findMisreadLine } from '../../../runtime/mod.ts';
 
 export function usersInFile(file: string, bytes: Uint8Array): FoundUsers {
   const text = decodeFile(bytes).replaceAll(/\r\n?/g, '\n');

@@ -24,8 +24,6 @@ export function meterBroker(host: Host, { store }: Pick<Broker, 'store'>): void 
   );
   afterCalls(store, 'topic', chargeKey);
   afterCalls(store, 'queuesOf', chargeKey);
-  // Release 0.1 has no light queues.
-  if (!('light' in store)) return;
   afterCalls(store.light, 'find', chargeKey);
   afterCalls(store.light, 'nextOffset', chargeKey);
 }

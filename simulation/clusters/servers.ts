@@ -52,11 +52,6 @@ export function writtenOf(config: object, settings: readonly string[]): Set<stri
   return written;
 }
 
-/** @public Lives ask each version through its module. */
-export function isBrokerSetting(line: string): boolean {
-  return Object.hasOwn(brokerSchema.options, line.slice(0, line.indexOf('=')));
-}
-
 export function nameServerProgram(
   host: Host,
   settings: readonly string[] = [],

@@ -4,7 +4,6 @@ import { registerHooks } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Version } from './cluster.ts';
-import type { Release } from './world.ts';
 
 const OURS = new URL('../../', import.meta.url).href;
 /** With ours they recognise the errors of simulated disks, networks and buckets. */
@@ -12,7 +11,7 @@ const SHARED = ['runtime/', 'bucket/bucket.ts'];
 /** Helpers in the runtime of earlier releases that ours no longer has. */
 const ITERABLES = 'runtime/iterables.ts';
 
-export async function loadCheckout(folder: string): Promise<Release> {
+export async function loadCheckout(folder: string): Promise<Version> {
   if (!existsSync(join(folder, 'broker/mod.ts'))) {
     throw new Error(`Cannot load servers from "${folder}": expected a checkout of Gantry`);
   }
@@ -29,10 +28,7 @@ export async function loadCheckout(folder: string): Promise<Release> {
       return { ...found, url: isShared ? url.replace(theirs, OURS) : url };
     },
   });
-  // Release 0.1 starts its servers in another way.
-  const hasJournal = !existsSync(join(folder, 'simulation/programs.ts'));
-  const path = hasJournal ? programs : `${theirs}simulation/programs.ts`;
-  return { version: (await import(path)) as Version, hasJournal };
+  return (await import(programs)) as Version;
 }
 
 /** The URL of a module with our runtime, and with the helpers that only theirs has. */

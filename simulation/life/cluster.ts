@@ -60,8 +60,7 @@ export function quorumOf(brokers: number): Durability {
 export const IMPLIED = quorumOf(3);
 
 /** The servers of one version of Gantry. */
-export type Version = Pick<typeof present, 'brokerProgram' | 'controllerProgram'> &
-  Partial<Pick<typeof present, 'isBrokerSetting'>>;
+export type Version = Pick<typeof present, 'brokerProgram' | 'controllerProgram'>;
 
 const ADMIN = { accessKey: 'admin', secretKey: 'of-admin' };
 const CLOSED = [
@@ -76,9 +75,6 @@ interface Replication {
   readonly ownId?: number;
   readonly epochs?: { readonly last: Epoch | undefined; at(offset: number): Epoch | undefined };
   readonly follower?: { readonly link: unknown };
-  /** Earlier versions have these names for the link. */
-  readonly masterConnection?: unknown;
-  readonly source?: unknown;
 }
 
 /** A second cluster in the simulation of another one, and the names of its hosts. */
@@ -104,8 +100,6 @@ export class Cluster {
   configuredMaster: Host;
   /** More settings for all brokers of the group. */
   readonly settings: string[] = [];
-  /** The same, but left out for a version that does not know them. */
-  readonly newSettings: string[] = [];
   bucket: MemoryBucket | undefined;
   /** Whether the work of brokers takes time, at the prices of their hosts. */
   isMetered = false;
@@ -298,8 +292,7 @@ export class Cluster {
     };
     const { flushDiskType, flushIntervalCommitLog } = this;
     const chosen = [...this.#againstLoss, ...linesOf({ flushDiskType, flushIntervalCommitLog })];
-    const known = this.newSettings.filter((line) => this.version.isBrokerSetting?.(line));
-    const all = [...settings, ...this.modeOf(host), ...chosen, ...this.settings, ...known, ...more];
+    const all = [...settings, ...this.modeOf(host), ...chosen, ...this.settings, ...more];
     return this.version.brokerProgram(host, all, onStarted, this.bucket);
   }
 
@@ -418,12 +411,11 @@ export class Cluster {
     let end = Number.POSITIVE_INFINITY;
     const areInSync = (): boolean => {
       const { master } = this;
-      const areFollowing = this.brokers.every((host) => {
-        const { follower, masterConnection, source } = this.#replicationOn(host) ?? {};
-        return host === master
+      const areFollowing = this.brokers.every((host) =>
+        host === master
           ? this.brokerOn(host)?.role.isMaster
-          : (follower?.link ?? masterConnection ?? source) !== undefined;
-      });
+          : this.#replicationOn(host)?.follower?.link !== undefined,
+      );
       const isMet = areFollowing && modes[this.modeName].areInSync(this, end);
       end = areFollowing ? this.endOf(master) : Number.POSITIVE_INFINITY;
       return isMet;

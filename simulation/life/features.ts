@@ -33,15 +33,13 @@ import type { Limit } from './modes.ts';
 import type { Stage } from './stage.ts';
 
 /** What a feature's promises rest on. Its clients pause while a fault takes that away. */
-export type Need = 'right clock' | 'journal' | 'present version';
+export type Need = 'right clock' | 'present version';
 
 export interface Feature {
   readonly only?: Limit;
   /** One life in so many has it; by default one in five. */
   readonly oneIn?: number;
   readonly settings?: readonly string[];
-  /** Settings that a rollback removes. */
-  readonly newSettings?: readonly string[];
   readonly needs?: Need | readonly Need[];
   /** The brokers check users, and all clients sign. */
   readonly isClosed?: boolean;
@@ -126,12 +124,10 @@ const table = {
     create: ({ complain }) => new KeyModel(complain),
   },
   'topics and groups': {
-    needs: 'journal',
     blocksDisk: true,
     create: ({ complain }) => new AdminModel(complain),
   },
   locks: {
-    needs: 'journal',
     // They do not outlast the restart of a configured master.
     create: ({ cluster, complain }) => new LockModel(complain, () => cluster.configuredEra),
   },
@@ -180,7 +176,7 @@ const table = {
   'zone reads': {
     only: WITH_ELECTIONS,
     needsReplica: true,
-    newSettings: [ZONES],
+    settings: [ZONES],
     create: (stage) => new ZoneModel(stage),
   },
   'acting master': {
@@ -204,8 +200,7 @@ const table = {
   encryption: {
     oneIn: 8,
     needs: 'present version',
-    settings: [WITH_SERVER_USER],
-    newSettings: [ENCRYPTING],
+    settings: [WITH_SERVER_USER, ENCRYPTING],
     create: (stage, earlier) => new EncryptionModel(stage, earlier),
   },
   'servers sign in': {
@@ -219,7 +214,7 @@ const table = {
     needs: 'present version',
     create: (stage, earlier) => new PasswordKeyModel(stage, earlier),
   },
-  tracing: { oneIn: 8, newSettings: TRACING, create: (stage) => new TracingModel(stage) },
+  tracing: { oneIn: 8, settings: TRACING, create: (stage) => new TracingModel(stage) },
   applications: {
     oneIn: 10,
     isOfOneSite: true,

@@ -16,7 +16,7 @@ import { atStandby, drawFeatures, drawSteps, type Step } from './plan.ts';
 import { drawLayout, drawSiteSteps, SITE_FAULTS, withLastSwitchover } from './site-plan.ts';
 import { standbyWorld } from './standby-world.ts';
 import { type Layout, TwoSites } from './two-sites.ts';
-import { type Release, World } from './world.ts';
+import { World } from './world.ts';
 
 /** Clients are busy for this long from the start of a fault. */
 const BUSY_MS = 700;
@@ -34,7 +34,7 @@ export interface LifeOptions {
   readonly moreFeatures?: readonly FeatureName[] | undefined;
   /** The servers; by default the present ones. */
   readonly version?: Version | undefined;
-  readonly earlier?: Release | undefined;
+  readonly earlier?: Version | undefined;
   /** Gets the whole log. */
   readonly onLine?: ((line: string) => void) | undefined;
 }

@@ -104,7 +104,7 @@ async function readArguments() {
       isAtStandby: values.standby,
       features: requireKnown('feature', values.feature, featureNames),
       moreFeatures: requireKnown('with', values.with, featureNames),
-      version: (await load(values.servers))?.version,
+      version: await load(values.servers),
       earlier: await load(values.earlier),
       onLine: values.log === true ? console.log : undefined,
     },

@@ -143,10 +143,10 @@ export class TwoSites extends Site {
   }
 
   override async begin(): Promise<void> {
-    const { bucket, flushIntervalCommitLog, isMetered, layout, newSettings, settings } = this;
+    const { bucket, flushIntervalCommitLog, isMetered, layout, settings } = this;
     const { standby } = this;
     if (this.admin !== undefined) standby.requireUsers();
-    Object.assign(standby, { bucket, flushIntervalCommitLog, isMetered, newSettings, settings });
+    Object.assign(standby, { bucket, flushIntervalCommitLog, isMetered, settings });
     standby.signingIn = this.signingIn;
     standby.reliesOnDefaults = this.reliesOnDefaults;
     this.open(layout.east, 'c');

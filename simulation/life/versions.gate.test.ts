@@ -1,7 +1,6 @@
-/** The servers of earlier releases run in the simulator, beside the present ones. */
+/** The servers of the last release run in the simulator, beside the present ones. */
 
 import { scryptSync } from 'node:crypto';
-import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { brokerRequests } from '../../protocol/mod.ts';
 import { RemotingClient, signing } from '../../remoting/mod.ts';
@@ -10,7 +9,7 @@ import { withClosedCluster } from '../../test/fakes/closed-cluster.ts';
 import { Group } from '../../test/fakes/group-world.ts';
 import { checkOutEarlierRelease } from '../../test/processes/earlier-release.ts';
 import { Scratch } from '../../test/processes/scratch.ts';
-import { ENCRYPTING, filesWith, KEY_PATH, keyLine } from '../../test/stores/keys.ts';
+import { ENCRYPTING, filesWith, KEY_PATH } from '../../test/stores/keys.ts';
 import * as present from '../clusters/servers.ts';
 import type { Host } from '../host.ts';
 import { replay, seeds } from '../seeds.ts';
@@ -21,33 +20,26 @@ import { type LifeOptions, liveWholeLife } from './life.ts';
 import { replicatedModes } from './modes.ts';
 import { ROLLBACK } from './plan.ts';
 import { SITE_FAULTS } from './site-plan.ts';
-import type { Release } from './world.ts';
 
 const SEEDS = seeds({ quick: 1, gate: 1, search: 200 });
-const FIRST_FEATURES: readonly FeatureName[] = [
+const FEATURES: readonly FeatureName[] = [
   'delayed',
   'timed',
   'transactions',
   'POP',
   'topics and groups',
   'locks',
-];
-const SECOND_FEATURES: readonly FeatureName[] = [
-  ...FIRST_FEATURES,
   'light queues',
   'lite topics',
   'compacted',
   'users',
+  'tenants',
 ];
 const folder = new Scratch();
-let first: Release;
-let second: Release;
-let third: Release;
+let earlier: Version;
 
 beforeAll(async () => {
-  first = await loadCheckout(checkOutEarlierRelease(join(folder.path, 'first'), '0.1.0'));
-  second = await loadCheckout(checkOutEarlierRelease(join(folder.path, 'second'), '0.2.0'));
-  third = await loadCheckout(checkOutEarlierRelease(join(folder.path, 'third'), '0.3.0'));
+  earlier = await loadCheckout(checkOutEarlierRelease(folder.path));
 });
 
 afterAll(() => folder[Symbol.dispose]());
@@ -57,26 +49,10 @@ async function findViolation(seed: number, options: LifeOptions): Promise<string
   return violation && [violation, replay(seed), ...lines.slice(-40)].join('\n');
 }
 
-test.each(SEEDS)('a group is rolled back to 0.1 and upgraded again (seed %i)', (seed) =>
-  expect(
-    findViolation(seed, { earlier: first, features: FIRST_FEATURES }),
-  ).resolves.toBeUndefined(),
-);
-
-test.each(replicatedModes.flatMap((mode) => SEEDS.map((seed) => [mode, seed] as const)))(
-  'a group is rolled back to 0.2 and upgraded again (%s, seed %i)',
-  (mode, seed) =>
-    expect(
-      findViolation(seed, { mode, earlier: second, features: SECOND_FEATURES }),
-    ).resolves.toBeUndefined(),
-);
-
 test.each(replicatedModes.flatMap((mode) => SEEDS.map((seed) => [mode, seed] as const)))(
   'a group is rolled back to 0.3 and upgraded again (%s, seed %i)',
   (mode, seed) =>
-    expect(
-      findViolation(seed, { mode, earlier: third, features: SECOND_FEATURES }),
-    ).resolves.toBeUndefined(),
+    expect(findViolation(seed, { mode, earlier, features: FEATURES })).resolves.toBeUndefined(),
 );
 
 test('a group that is stopped for a rollback does not wait for all its brokers', async () => {
@@ -88,15 +64,10 @@ test('a group that is stopped for a rollback does not wait for all its brokers',
     group.brokerOn(host)?.store.requireRecovery();
     await group.stop(host);
   }
-  group.version = second.version;
+  group.version = earlier;
   for (const host of order.slice(0, 2)) group.start(host);
   await group.simulation.run(10_000);
   expect(await group.send('orders')).toBe(1);
-});
-
-test('the models notice that 0.1 alone undoes changes', async () => {
-  const options = { version: first.version, features: FIRST_FEATURES };
-  expect((await liveWholeLife(1, ['hand-over'], options)).violation).toMatch(/^hand-over: /);
 });
 
 test.each([
@@ -116,7 +87,7 @@ test.each([
     /survivors\S+ has lost/,
   ],
 ] as const)('the lives notice what 0.3 loses with default settings: %s', async (fault, loss) => {
-  const options = { version: third.version, features: [], hasSites: SITE_FAULTS.includes(fault) };
+  const options = { version: earlier, features: [], hasSites: SITE_FAULTS.includes(fault) };
   let violation: string | undefined;
   // A seed may draw a case that 0.3 survives.
   for (let seed = 1; seed <= 4 && violation === undefined; seed++) {
@@ -126,37 +97,13 @@ test.each([
 });
 
 test('the lives notice that 0.3 refuses messages that it has stored, and does not say so', async () => {
-  const options = { version: third.version, features: ['fate of refusals'] } as const;
+  const options = { version: earlier, features: ['fate of refusals'] } as const;
   const { violation } = await liveWholeLife(1, ['master cut off from its replicas'], options);
   expect(violation).toMatch(/is delivered, although it was refused/);
 });
 
-test('an older broker admits nobody by an encrypted password, and loses none', () =>
-  withClosedCluster({ mounted: { [KEY_PATH]: () => keyLine(1) } }, async (it) => {
-    const shop = await it.addUser('shop', 'Allow Pub Topic:orders');
-    const [host, address] = [await it.startGroup('other', [ENCRYPTING]), 'other:10911'];
-    const restart = (version: Version, ...more: string[]): Promise<void> => {
-      host.kill();
-      host.start(version.brokerProgram(host, [...WITH_USERS, ...present.SMALL_FILES, ...more]));
-      return it.sleep(3000);
-    };
-    const file = host.readFile(`${present.STORE}/config/gantry-users.json`);
-    const { password } = JSON.parse(file.toString()).users.shop;
-    await restart(second.version);
-    await using users = it.users;
-    await users.createUser(address, 'later', { password: 'saves the file' });
-    await expect(users.updateUser(address, 'shop', { userStatus: 'enable' })).rejects.toThrow(
-      '256',
-    );
-    for (const secretKey of [password, '', shop.secretKey]) {
-      expect((await it.send({ ...shop, secretKey }, 'orders', address)).remark).toContain('sign');
-    }
-    await restart(present, ENCRYPTING);
-    expect((await it.send(shop, 'orders', address)).code).toBe(0);
-  }));
-
 test('passwords get the derived key only when no replica runs 0.3, which keeps admitting its users', async () => {
-  const group = new Cluster(1, third.version, ONE_CONTROLLER);
+  const group = new Cluster(1, earlier, ONE_CONTROLLER);
   const { simulation } = group;
   group.requireUsers();
   await group.begin();
@@ -192,7 +139,7 @@ test('passwords get the derived key only when no replica runs 0.3, which keeps a
   const key = scryptSync('of-servers', 'gantry passwords', 32).toString('base64');
   simulation.mounted.set(KEY_PATH, () => `none\n${key}`);
   group.settings.push(ENCRYPTING);
-  group.version = third.version;
+  group.version = earlier;
   await upgrade(last);
   await expectAfterWait(3);
 });
@@ -204,7 +151,7 @@ test('a store with users that 0.3 has secured is not served by omission', () =>
     host.kill();
     host.replaceDisk();
     const settings = [...present.SMALL_FILES, 'namesrvAddr=names0:9876'];
-    host.start(third.version.brokerProgram(host, [...WITH_USERS, ...settings]));
+    host.start(earlier.brokerProgram(host, [...WITH_USERS, ...settings]));
     await it.sleep(5000);
     host.kill();
     const start = present.brokerProgram(host, settings);

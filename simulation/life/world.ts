@@ -24,8 +24,6 @@ const CLIENT_MS = 1200;
 const MINORITY_MS = 3000;
 /** More than can be on their way when a fault begins. */
 const SERVED_MESSAGES = 3;
-/** After this time a slave has the tables of a master without a journal. */
-const POLLED_MS = 3500;
 const HOUR_MS = 3_600_000;
 /** Longer than any journal, checkpoint or copy holds on to old files. */
 const HOLD_MS = 660_000;
@@ -34,16 +32,11 @@ export const PAST_RETENTION_MS = HOUR_MS + HOLD_MS;
 /** Backups may fail after each jump of the time. Then they pause for 30 s, and hold the log for 20 s. */
 const LAST_ROUNDS = 200;
 
-/** A version to roll back to. */
-export interface Release {
-  readonly version: Version;
-  readonly hasJournal: boolean;
-}
-
 export class World {
   readonly cluster: Cluster;
   readonly stage: Stage;
-  readonly earlier: Release | undefined;
+  /** A version to roll back to. */
+  readonly earlier: Version | undefined;
   readonly models = new Map<FeatureName, Model>();
   /** Whether the log has a reason to stay beyond the retention time. */
   holdsLog: boolean;
@@ -53,7 +46,7 @@ export class World {
   readonly #auditors = new Map<Model, GroupClient>();
   readonly #filler: GroupClient;
 
-  constructor(cluster: Cluster, names: readonly FeatureName[], earlier?: Release) {
+  constructor(cluster: Cluster, names: readonly FeatureName[], earlier?: Version) {
     this.cluster = cluster;
     this.earlier = earlier;
     if (names.some((name) => features[name].isClosed)) cluster.requireUsers();
@@ -68,9 +61,8 @@ export class World {
     cluster.settings.push('fileReservedTime=1', `deleteWhen=${String(never).padStart(2, '0')}`);
     cluster.flushIntervalCommitLog = cluster.simulation.prng.pick(FLUSH_INTERVALS_MS);
     for (const name of names) {
-      const { create, newSettings = [], settings = [] } = features[name];
+      const { create, settings = [] } = features[name];
       cluster.settings.push(...settings);
-      cluster.newSettings.push(...newSettings);
       if (create !== undefined) this.models.set(name, create(this.stage, this.models));
     }
     for (const model of this.models.values()) {
@@ -146,24 +138,6 @@ export class World {
     await body();
     for (const [, model] of resting) model.isSending = true;
   };
-
-  /** Runs `body` with the weaker promises of a group that has brokers without a journal. */
-  readonly withoutJournal = (body: () => Promise<void>): Promise<void> =>
-    this.quietly(async () => {
-      for (const model of this.models.values()) model.hasJournal = false;
-      const { cluster } = this;
-      const end = cluster.brokerOn(cluster.master)?.store.confirmOffset ?? 0;
-      await cluster.simulation.run(POLLED_MS);
-      // After a crash, such a broker brings back deleted topics with messages after its checkpoint.
-      await cluster.simulation.run(15_000, () =>
-        cluster.brokers.every(
-          (host) => (cluster.brokerOn(host)?.store.checkpointEnd ?? end) >= end,
-        ),
-      );
-      await body();
-      await this.cluster.simulation.run(POLLED_MS);
-      for (const model of this.models.values()) model.hasJournal = true;
-    }, 'journal');
 
   /** After a master's clock was ahead, earlier versions repeat timed messages at each election. */
   async beforeRollback(): Promise<void> {

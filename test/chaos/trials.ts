@@ -59,7 +59,7 @@ export const controllerTrials: readonly Trial[] = [
   { fault: 'all controllers killed', lastsMs: 3000 },
   { fault: 'all controllers and the master killed', lastsMs: 1000, stopsService: true },
   { fault: 'rolling restart', isSlow: true },
-  { fault: 'rollback to 0.2.0 and upgrade, with a master killed after each broker', isSlow: true },
+  { fault: 'rollback to 0.3.0 and upgrade, with a master killed after each broker', isSlow: true },
   { fault: 'ten masters killed in a row', isSlow: true },
   { fault: 'anything killed or frozen at any time', stopsService: true, isSlow: true },
   { fault: 'master cut off from the other servers', ...silentMaster },

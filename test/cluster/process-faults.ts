@@ -1,6 +1,6 @@
 /**
  * The rest of the table of faults: rows that need the machine of real processes, with its packet
- * filter, its folders and its earlier releases. Some of them destroy copies of messages.
+ * filter, its folders and the last release. Some of them destroy copies of messages.
  */
 import { rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -57,7 +57,7 @@ const table = {
     fits: hasControllers,
     strike: async (target) => kill([target.cluster.requireLeader(), await masterOf(target)]),
   },
-  'rollback to 0.2.0 and upgrade, with a master killed after each broker': { strike: rollBack },
+  'rollback to 0.3.0 and upgrade, with a master killed after each broker': { strike: rollBack },
   'anything killed or frozen at any time': { strike: strikeAtRandom },
   'bridge, master on the side of the leading controller': {
     fits: hasControllers,
@@ -139,7 +139,7 @@ export const processFaults: Readonly<Record<ProcessFaultName, ProcessFault>> = t
 async function rollBack(target: Aim): Promise<void> {
   const { cluster } = target;
   using folder = new Scratch();
-  for (const checkout of [checkOutEarlierRelease(folder.path, '0.2.0'), undefined]) {
+  for (const checkout of [checkOutEarlierRelease(folder.path), undefined]) {
     for (const server of cluster.servers) {
       server.checkout = checkout;
       await server.stop();

@@ -1,10 +1,10 @@
-/** A group of three brokers of an earlier release and its controller are upgraded one process at a time. */
+/** A group of three brokers of the last release and its controller are upgraded one process at a time. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test, vi } from 'vitest';
 import { decodeRecords } from '../../protocol/mod.ts';
 import type { BrokerProcess } from '../processes/broker-process.ts';
 import { startController, waitForMaster } from '../processes/controller.ts';
-import { checkOutEarlierRelease, type EarlierRelease } from '../processes/earlier-release.ts';
+import { checkOutEarlierRelease } from '../processes/earlier-release.ts';
 import { startBroker, startNameServer } from '../processes/gantry.ts';
 import { pullFields, sendFields } from '../processes/message-fields.ts';
 import { ALL_PARTS, deleteNamed, makeNamed, partsNamed } from '../processes/named-settings.ts';
@@ -28,13 +28,9 @@ const options = {
 
 const master = (inSync = 3) => waitForMaster(CONTROLLER, 'broker-a', inSync);
 
-const RELEASES = ['0.3.0', '0.1.0'] as const;
-
-test.each(RELEASES)('from %s, no message is lost and no change is undone', upgradeFrom, 240_000);
-
-async function upgradeFrom(release: EarlierRelease): Promise<void> {
+test('from 0.3.0, no message is lost and no change is undone', { timeout: 240_000 }, async () => {
   using scratch = new Scratch();
-  const checkout = checkOutEarlierRelease(scratch.path, release);
+  const checkout = checkOutEarlierRelease(scratch.path);
   const place = (address: string) => ({
     address,
     folder: `${scratch.path}/${BROKERS.indexOf(address)}`,
@@ -63,7 +59,6 @@ async function upgradeFrom(release: EarlierRelease): Promise<void> {
     running.use(await startBroker(place(address)));
     await changes.next(await master());
   }
-  // The old master's changes reach its slaves only when they ask for them.
   for (const address of BROKERS) await changes.expectOn(address);
   await brokers.get(first)?.process.stop();
   await sender.hasMore();
@@ -77,7 +72,7 @@ async function upgradeFrom(release: EarlierRelease): Promise<void> {
     await changes.expectOn(address);
     await expect.poll(() => missingOn(address, acknowledged)).toEqual([]);
   }
-}
+});
 
 /** Each change makes two names, and deletes one of those before. */
 class Changes {

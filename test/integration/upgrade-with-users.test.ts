@@ -27,7 +27,7 @@ const SEND = { code: 310, fields: sendFields('Orders', 0, 1), body: Buffer.from(
 
 test('the check blocks the upgrade until the replica can copy, and then the upgrade works', async () => {
   using scratch = new Scratch();
-  const checkout = checkOutEarlierRelease(scratch.path, '0.3.0');
+  const checkout = checkOutEarlierRelease(scratch.path);
   await using _names = await startNameServer(NAME_SERVER, `${scratch.path}/names`);
   const place = (address: string, users: BrokerPlace['options']) => ({
     address,

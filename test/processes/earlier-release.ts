@@ -1,28 +1,28 @@
-/** The sources of an earlier Gantry, from the history of this repository, with its own packages. */
+/** The sources of the last release, from the history of this repository, with its own packages. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../../tools/tree.ts';
 
-/** The last build of each release. */
-const commits = { '0.1.0': 'd2f7dcd', '0.2.0': 'd94bde4', '0.3.0': 'f07f8be0' };
-
-export type EarlierRelease = keyof typeof commits;
+/** Release 0.3.0. A rolling upgrade starts only from it. */
+const COMMIT = 'f07f8be0';
 
 /** Returns the new checkout. */
-export function checkOutEarlierRelease(folder: string, release: EarlierRelease = '0.1.0'): string {
-  const [checkout, archive] = [join(folder, 'earlier'), join(folder, 'earlier.tar')];
+export function checkOutEarlierRelease(folder: string): string {
+  const checkout = join(folder, 'earlier');
+  const archive = join(folder, 'earlier.tar');
   mkdirSync(checkout, { recursive: true });
-  execFileSync('git', ['archive', '--output', archive, commits[release]], { cwd: root });
+  execFileSync('git', ['archive', '--output', archive, COMMIT], { cwd: root });
   execFileSync('tar', ['-xf', archive, '-C', checkout]);
-  symlinkSync(packagesOf(commits[release]), join(checkout, 'node_modules'));
+  symlinkSync(installPackages(), join(checkout, 'node_modules'));
   return checkout;
 }
 
-function packagesOf(commit: string): string {
+/** Returns their folder. */
+function installPackages(): string {
   const install = join(import.meta.dirname, 'install-release');
-  return execFileSync(install, [commit], { encoding: 'utf8' }).trim();
+  return execFileSync(install, [COMMIT], { encoding: 'utf8' }).trim();
 }
 
 // The gate installs them early, so that no test waits for that.
-if (import.meta.main) for (const commit of Object.values(commits)) packagesOf(commit);
+if (import.meta.main) installPackages();

@@ -137,29 +137,26 @@ export const operations = {
       await world.beforeRollback();
       const roll = async (): Promise<void> => {
         nameDerivedKeys(cluster);
-        for (const version of [earlier.version, cluster.version]) {
+        for (const version of [earlier, cluster.version]) {
           cluster.version = version;
-          cluster.reliesOnDefaults = version !== earlier.version;
+          cluster.reliesOnDefaults = version !== earlier;
           await restartInAnyOrder(world);
         }
       };
       const { trustsTimeouts } = stage;
       // Earlier masters report a timeout also for a message that they may lose.
       stage.trustsTimeouts = false;
-      await world.quietly(
-        earlier.hasJournal ? roll : () => world.withoutJournal(roll),
-        'present version',
-      );
+      await world.quietly(roll, 'present version');
       stage.trustsTimeouts = trustsTimeouts;
     },
   },
 } as const satisfies Faults;
 
 /** As the guide says before a rollback, because earlier versions derive no keys. */
-function nameDerivedKeys({ admin, newSettings, signingIn, simulation }: Cluster): void {
-  if (newSettings.includes(ENCRYPTING) || (admin === undefined && signingIn.length === 0)) return;
+function nameDerivedKeys({ admin, settings, signingIn, simulation }: Cluster): void {
+  if (settings.includes(ENCRYPTING) || (admin === undefined && signingIn.length === 0)) return;
   simulation.mounted.set(KEY_PATH, derivedKeyFile);
-  newSettings.push(ENCRYPTING);
+  settings.push(ENCRYPTING);
 }
 
 async function shrink({ cluster, models }: World): Promise<void> {

@@ -31,7 +31,6 @@ export class SecondCluster extends Cluster {
     [this.modeName, this.members, this.durability] = [first.modeName, 1, quorumOf(1)];
     if (first.admin !== undefined) this.requireUsers();
     this.settings.push(...first.settings, ...OWN_SETTINGS);
-    this.newSettings.push(...first.newSettings);
     this.bucket = this.#watch(first.bucket);
   }
 

@@ -15,21 +15,11 @@ export class LockModel implements Model {
   readonly #eraOf: () => number;
   /** By queue id. */
   readonly #held = new Map<number, { readonly untilMs: number; readonly era: number }>();
-  #hasJournal = true;
 
   /** Locks are promised only as long as `eraOf` returns the same. */
   constructor(complain: Complain, eraOf: () => number = () => 0) {
     this.#complain = complain;
     this.#eraOf = eraOf;
-  }
-
-  get hasJournal(): boolean {
-    return this.#hasJournal;
-  }
-
-  set hasJournal(hasJournal: boolean) {
-    this.#hasJournal = hasJournal;
-    this.#held.clear();
   }
 
   async start(connect: Connect): Promise<void> {
@@ -44,7 +34,7 @@ export class LockModel implements Model {
     const held = new Map(this.#held);
     const isHeld = (queueId: number): boolean => {
       const { era, untilMs = 0 } = held.get(queueId) ?? {};
-      return this.#hasJournal && era === this.#eraOf() && clock.monotonicMs() < untilMs;
+      return era === this.#eraOf() && clock.monotonicMs() < untilMs;
     };
     const granted = await lock(client, 'rival', [...held.keys()].filter(isHeld));
     if (granted.some(isHeld)) this.#complain(`${TOPIC}: a held lock is granted`);

@@ -34,6 +34,7 @@ export class MessageModel implements Model {
   readonly queue: QueueModel;
   acknowledged = 0;
   isSending = true;
+  /** False if a broker without a journal may undo the progress of the last seconds. */
   hasJournal = true;
   /** True if repeats have no bound, as when a message may also come through another group. */
   mayRepeat = false;

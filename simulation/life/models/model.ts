@@ -13,8 +13,6 @@ export interface Model {
   isSending: boolean;
   /** False while something that was sent has not come. */
   readonly isDrained?: boolean;
-  /** False while a master without a journal may undo the progress of the last seconds. */
-  hasJournal?: boolean;
   /** How long it may take to work again or to drain, if its clients have long timers. */
   readonly patienceMs?: number;
   /** Changes how a client of any feature reaches the group. */

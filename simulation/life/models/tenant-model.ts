@@ -1,6 +1,6 @@
 /**
  * Tenants whose administrators create users, in a group with authentication. Each user reaches exactly
- * what was last acknowledged. A rollback removes the tenants, and then only the rules count.
+ * what was last acknowledged.
  */
 import { type Command, responseCodes } from '../../../protocol/mod.ts';
 import { RemotingClient, signing } from '../../../remoting/mod.ts';
@@ -73,11 +73,8 @@ export class TenantModel implements Model {
   }
 
   async #run(client: GroupClient): Promise<never> {
-    const { cluster } = this.#stage;
-    const { version } = cluster;
     for (let count = 0; ; count++) {
       await client.pause(600);
-      if (cluster.version !== version) this.#reached.clear();
       if (!this.isSending) continue;
       this.isDrained = false;
       await this.#create(client, `tenant${count}`);

@@ -1,5 +1,5 @@
 /**
- * From the CRDs of release 0.2.0, which serve only v1alpha1, to objects stored as v1, and back to that
+ * From the CRDs of release 0.3.0, with objects stored as v1alpha1, to objects stored as v1, and back to that
  * release, as docs/guides/upgrading.md describes it. Helm installs the CRDs; pods are simulated.
  */
 import { join } from 'node:path';
@@ -27,7 +27,7 @@ const NO_CLUSTER = { type: 'Ready', reason: 'ClusterNotFound' };
 
 beforeAll(async () => {
   world = await World.start({ isOnPaper: true });
-  earlier = checkOutEarlierRelease(world.scratch.path, '0.2.0');
+  earlier = checkOutEarlierRelease(world.scratch.path);
   await world.operator.stop();
   await world.server.kubectl(['delete', '-f', join(root, 'crds')]);
   await helm('install', 'operator', join(earlier, CHART), '--create-namespace');
@@ -80,14 +80,13 @@ async function storeAs(version: string): Promise<void> {
   await expectStoredAs(version);
 }
 
-test('the operator starts clusters with CRDs that serve only v1alpha1, and asks for newer ones', async () => {
+test('the operator starts clusters with the CRDs of the last release, and asks for newer ones', async () => {
   await world.server.apply(clusterManifest({ config }));
   await changeTopic('v1alpha1', 'a', 1);
   await changeTopic('v1alpha1', 'b', 1);
   await expect.poll(podUids).toHaveLength(2);
   firstPods = await podUids();
   await expect.poll(() => world.operator.output).toContain('the CRD of BrokerSet is older');
-  expect((await plugin(world.server, ['storage-version', 'v1'])).output).toContain('upgrade them');
 });
 
 test('an upgrade that is rolled back at once needs no preparation', async () => {
@@ -95,16 +94,6 @@ test('an upgrade that is rolled back at once needs no preparation', async () => 
   await changeTopic('v1alpha1', 'a', 2);
   expect(await helm('rollback', 'operator', '1')).toContain('success');
   await changeTopic('v1alpha1', 'a', 3);
-});
-
-test('after a rollback without preparation, the command repairs objects that were applied as v1', async () => {
-  await helm('upgrade', 'operator', join(root, CHART));
-  await changeTopic('v1', 'c', 1);
-  await helm('rollback', 'operator', '1');
-  const apply = () => world.server.apply(topic('v1alpha1', 'c', 2)).catch(String);
-  await expect.poll(apply).toContain('invalid group/version');
-  await storeAs('v1alpha1');
-  await changeTopic('v1alpha1', 'c', 3);
 });
 
 test('after the upgrade, manifests of both versions describe the same objects', async () => {
@@ -121,7 +110,7 @@ test('after the upgrade, manifests of both versions describe the same objects', 
   await expectStoredAs('v1alpha1');
 });
 
-test('the chart of a cluster keeps its object when it changes from v1alpha1 to v1', async () => {
+test('the chart of a cluster keeps its object through an upgrade and a rollback', async () => {
   const uid = async () => (await world.require('rocketmqclusters', 'orders', 'mq')).metadata.uid;
   await helm('install', 'orders', join(earlier, 'charts/gantry-cluster'), ...OPEN);
   const before = await uid();
@@ -140,13 +129,6 @@ test('objects are stored as v1 and stay so, and no pod restarts', async () => {
   expect((await plugin(world.server, ['status'])).output).toContain('default/it serves');
   await expectStoredAs('v1');
   expect(await pods()).toEqual(firstPods);
-});
-
-test('the API server refuses the old CRDs while objects are stored as v1', async () => {
-  const apply = ['apply', '--server-side', '--force-conflicts', '--dry-run=server'];
-  await expect(world.server.kubectl([...apply, '-f', join(earlier, 'crds')])).rejects.toThrow(
-    'storedVersions',
-  );
 });
 
 test('after the way back, the old operator manages objects that were applied as v1', async () => {

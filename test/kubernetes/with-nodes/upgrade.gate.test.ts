@@ -1,18 +1,16 @@
 /**
- * The operator and a replicated cluster of an earlier release get this version, and go back, under the
+ * The operator and a replicated cluster of the last release get this version, and go back, under the
  * load of Java clients.
  */
 import { dirname, join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { DirectAdmin } from '../../../client/mod.ts';
 import { ownVersion } from '../../../command/mod.ts';
 import { sharedLibraries } from '../../../tools/image/shared-libraries.ts';
-import { byLevel } from '../../levels/level.ts';
-import { checkOutEarlierRelease, type EarlierRelease } from '../../processes/earlier-release.ts';
+import { checkOutEarlierRelease } from '../../processes/earlier-release.ts';
 import { Scratch } from '../../processes/scratch.ts';
 import { CLUSTER, run } from '../api-server.ts';
 import { stepsOf } from '../manual.ts';
-import { plugin } from '../plugin.ts';
 import type { Application } from './applications.ts';
 import { ClosedShop, TOPIC } from './closed-shop.ts';
 import { Namespace, OPERATOR_CHART, SLOW_MS } from './namespace.ts';
@@ -33,15 +31,10 @@ spec:
       update: { settle: 3s }
       # The volumes share the disk of this machine, which must not hold the upgrade.
       diskWatermarks: { forceCleanAt: 99, rejectAt: 100 }
+      ${INITIAL_USER}
 `;
 
 const PREVIOUS = '0.3.0';
-
-const RELEASES = byLevel<EarlierRelease[]>({
-  quick: ['0.3.0'],
-  gate: ['0.3.0'],
-  release: ['0.3.0', '0.2.0', '0.1.0'],
-});
 
 let shop: ClosedShop;
 let scratch: Scratch;
@@ -50,9 +43,9 @@ let application: Application;
 const isCLibrary = (path: string): boolean => path.endsWith('/libc.so.6');
 
 /** Returns the checkout. */
-async function loadImage(release: EarlierRelease): Promise<string> {
-  const earlier = checkOutEarlierRelease(join(scratch.path, release), release);
-  // Earlier releases leave each library in its folder, and the image's loader searches only this one.
+async function loadImage(): Promise<string> {
+  const earlier = checkOutEarlierRelease(scratch.path);
+  // That release leaves each library in its folder, and the image's loader searches only this one.
   const [library = ''] = sharedLibraries(process.execPath, []).keys().filter(isCLibrary);
   const libraries = `LD_LIBRARY_PATH=${dirname(library)}`;
   await run('env', [libraries, 'npm', '--prefix', earlier, 'run', 'image']);
@@ -60,20 +53,24 @@ async function loadImage(release: EarlierRelease): Promise<string> {
   return earlier;
 }
 
-async function install(release: EarlierRelease): Promise<void> {
+beforeAll(async () => {
   scratch = new Scratch();
   shop = await ClosedShop.start(3);
-  const earlier = await loadImage(release);
-  if (release !== PREVIOUS) await loadImage(PREVIOUS);
+  const earlier = await loadImage();
   await Namespace.create(shop.nodes, shop.name);
   await shop.helm('install', 'gantry-operator', join(earlier, 'charts/gantry-operator'), '--wait');
-  await shop.apply(`${MANIFEST}      ${release === PREVIOUS ? INITIAL_USER : ''}\n---\n${TOPIC}`);
+  await shop.apply(`${MANIFEST}---\n${TOPIC}`);
   await shop.whole();
-  if (release === PREVIOUS) await shop.admin('it', 'user', 'create', 'stored');
+  await shop.admin('it', 'user', 'create', 'stored');
   await shop.converged('rmqt', 'ledger');
   const nameServers = shop.nameServer('it');
   application = await shop.applications.start({ name: 'orders', place: 'inside', nameServers });
-}
+});
+
+afterAll(async () => {
+  await shop[Symbol.asyncDispose]();
+  scratch[Symbol.dispose]();
+});
 
 /** Returns the statuses that asked for a person. */
 async function change(what: string, step: () => Promise<unknown>) {
@@ -121,63 +118,53 @@ async function order(): Promise<string[]> {
     .map(({ name }) => name.split('-')[1] ?? '');
 }
 
-describe.each(RELEASES)('from %s', (release) => {
-  beforeAll(() => install(release));
-
-  afterAll(async () => {
-    await shop[Symbol.asyncDispose]();
-    scratch[Symbol.dispose]();
+test('an upgrade replaces the components in order, closes their ports, and asks for nobody', async () => {
+  expect(await unregisterAsStranger()).toBe('served');
+  const starts = await countPodStarts();
+  const alarms = await change('upgrade', async () => {
+    await shop.helm('upgrade', 'gantry-operator', OPERATOR_CHART, '--wait');
+    await reach(ownVersion());
+    await shop.condition('rmq', 'it', { type: 'ServerPortsClosed', status: 'True' });
   });
+  expect(alarms).toEqual([]);
+  expect(await unregisterAsStranger()).toContain('not signed');
+  expect((await countPodStarts()) - starts, 'one restart for each pod').toBe(8);
+  // Otherwise brokers that once had users would not start.
+  expect((await shop.require('rmqbs', 'it-main'))['spec'].auth.enabled).toBe(false);
+  expect((await order()).join(' ')).toBe(
+    'nameserver nameserver controller controller controller main main main',
+  );
+  expect(shop.applications.refused).toEqual([]);
+});
 
-  test('an upgrade replaces the components in order, closes their ports, and asks for nobody', async () => {
-    expect(await unregisterAsStranger()).toBe('served');
-    const starts = await countPodStarts();
-    const alarms = await change('upgrade', async () => {
-      await shop.helm('upgrade', 'gantry-operator', OPERATOR_CHART, '--wait');
-      await reach(ownVersion());
-      await shop.condition('rmq', 'it', { type: 'ServerPortsClosed', status: 'True' });
-    });
-    expect(alarms).toEqual([]);
-    expect(await unregisterAsStranger()).toContain('not signed');
-    expect((await countPodStarts()) - starts, 'one restart for each pod').toBe(8);
-    // Otherwise brokers that once had users would not start.
-    expect((await shop.require('rmqbs', 'it-main'))['spec'].auth.enabled).toBe(false);
-    expect((await order()).join(' ')).toBe(
-      'nameserver nameserver controller controller controller main main main',
-    );
-    expect(shop.applications.refused).toEqual([]);
+test('the servers go back first, by the steps of the manual', async () => {
+  const steps = stepsOf('upgrading', 'Roll back').replaceAll('--namespace mq ', '');
+  const alarms = await change('rollback of the servers', async () => {
+    await shop.runSteps(steps.replaceAll('orders', 'it'));
   });
+  expect(alarms).toEqual([]);
+  await reach(PREVIOUS);
+  expect(shop.applications.refused).toEqual([]);
+});
 
-  test('the servers go back first, by the steps of the manual', async () => {
-    const steps = stepsOf('upgrading', 'Roll back').replaceAll('--namespace mq ', '');
-    const alarms = await change('rollback of the servers', async () => {
-      await shop.runSteps(steps.replaceAll('orders', 'it'));
-    });
-    expect(alarms).toEqual([]);
+test('then the operator goes back, and takes their identity away', async () => {
+  const alarms = await change('rollback of the operator', async () => {
+    await shop.helm('rollback', 'gantry-operator', '--wait');
+    await shop.patch('rmq', 'it', { spec: { version: null } });
     await reach(PREVIOUS);
-    expect(shop.applications.refused).toEqual([]);
+    const volumes = async () => (await shop.list('pods')).map(({ spec }) => spec.volumes);
+    const mounted = async () => JSON.stringify(await volumes());
+    await expect
+      .poll(mounted, { timeout: 2 * SLOW_MS, interval: 1000 })
+      .not.toContain('server-user');
   });
+  expect(alarms).toEqual([]);
+});
 
-  test('then the operator goes back, and takes their identity away', async () => {
-    expect(await plugin(shop.nodes, ['storage-version', 'v1alpha1'])).toMatchObject({ code: 0 });
-    const alarms = await change('rollback of the operator', async () => {
-      await shop.helm('rollback', 'gantry-operator', '--wait');
-      await shop.patch('rmq', 'it', { spec: { version: null } });
-      await reach(release);
-      const volumes = async () => (await shop.list('pods')).map(({ spec }) => spec.volumes);
-      const mounted = async () => JSON.stringify(await volumes());
-      await expect
-        .poll(mounted, { timeout: 2 * SLOW_MS, interval: 1000 })
-        .not.toContain('server-user');
-    });
-    expect(alarms).toEqual([]);
-  });
-
-  test('a new consumer gets every acknowledged message', async () => {
-    await application.end();
-    const life = { name: 'reader', nameServers: shop.nameServer('it'), onlyReads: true };
-    const reader = await shop.applications.start({ ...life, place: 'inside' });
-    await reader.end();
-    expect(shop.applications.history.all('acknowledged').length).toBeGreaterThan(1000);
-  });
+test('a new consumer gets every acknowledged message', async () => {
+  await application.end();
+  const life = { name: 'reader', nameServers: shop.nameServer('it'), onlyReads: true };
+  const reader = await shop.applications.start({ ...life, place: 'inside' });
+  await reader.end();
+  expect(shop.applications.history.all('acknowledged').length).toBeGreaterThan(1000);
 });

@@ -5,8 +5,9 @@
  */
 import { Failure } from '../protocol/mod.ts';
 import { assert } from '../runtime/mod.ts';
-import type { BrokerGroup, Candidate, Command, Replica } from './commands.ts';
+import type { BrokerGroup, Command, Replica } from './commands.ts';
 import { withEvents } from './election-history.ts';
+import { masterNamedBy } from './migrations.ts';
 import {
   alterSyncStateSet,
   countAddresses,
@@ -159,34 +160,4 @@ function assertChange(before: BrokerGroup, group: BrokerGroup): void {
   const { eligible } = safetyOf(group);
   assert(!syncStateSet.some((id) => !group.replicas.has(id)), 'only replicas in the set');
   assert(!eligible.some((id) => syncStateSet.includes(id)), 'eligible brokers outside the set');
-}
-
-/** Sorts the best first: by newest epoch, then longest log, then lowest priority number. */
-export function byProgress(one: Candidate, other: Candidate): number {
-  return (
-    other.epoch - one.epoch ||
-    other.maxOffset - one.maxOffset ||
-    one.priority - other.priority ||
-    one.brokerId - other.brokerId
-  );
-}
-
-/**
- * Returns the master that a command names. Raft logs may still contain commands of version 0.1, which
- * list all live brokers and name no master. For those commands, this function chooses the master. It
- * prefers members of the SyncStateSet, and may keep the current master.
- */
-function masterNamedBy(command: Command<'elect-master'>, group: BrokerGroup): number | undefined {
-  const { brokerId, candidates, hasRestarted = false, isDesignated, mayBeUnclean } = command;
-  const { masterId, syncStateSet } = group;
-  const [isNew, all] = [group.masterEpoch === 0, [...group.replicas.keys()]];
-  const alive = candidates.toSorted(byProgress).map((candidate) => candidate.brokerId);
-  const only = (wanted: number | undefined): number[] => alive.filter((id) => id === wanted);
-  const others = alive.filter((id) => id !== masterId);
-  const ranked = hasRestarted ? [...others, masterId] : [...only(masterId), ...others];
-  const firstIn = (pool: readonly (number | undefined)[]): number | undefined =>
-    (isDesignated ? only(brokerId) : ranked).find((id) => pool.includes(id));
-  // The first broker of a group asks for an election before its first heartbeat has arrived.
-  const asker = all.find((id) => isNew && id === brokerId);
-  return firstIn(syncStateSet) ?? firstIn(isNew || mayBeUnclean ? all : []) ?? asker;
 }

@@ -57,7 +57,7 @@ export interface BrokerGroup {
   /** The in-sync brokers. All but at most `laggingMax` of them have every acknowledged message. */
   readonly syncStateSet: readonly number[];
   readonly syncStateSetEpoch: number;
-  /** Valid only if its `syncStateSetEpoch` is current. Version 0.1 does not update this field. */
+  /** Valid only if its `syncStateSetEpoch` is current. Commands of 0.1 do not update this field. */
   readonly safety?: Safety & { readonly syncStateSetEpoch: number };
   /** Past changes, oldest first. `election-history.ts` has the rules. */
   readonly history?: readonly GroupEvent[];
@@ -86,8 +86,8 @@ interface Fields {
     readonly laggingMax?: number | undefined;
   };
   /**
-   * The leader chooses the master (`election-rules.ts`) and names it as the only candidate. Controllers
-   * of version 0.1 choose by themselves, but with one candidate they reach the same state.
+   * The leader chooses the master (`election-rules.ts`) and names it as the only candidate. Commands
+   * of 0.1 have several: see `migrations.ts`.
    */
   'elect-master': {
     /** The broker that sent the request, or the one that a person chose. */
@@ -127,4 +127,14 @@ export interface Candidate {
   readonly maxOffset: number;
   /** The broker with the lower number is preferred. */
   readonly priority: number;
+}
+
+/** Sorts the best first: by newest epoch, then longest log, then lowest priority number. */
+export function byProgress(one: Candidate, other: Candidate): number {
+  return (
+    other.epoch - one.epoch ||
+    other.maxOffset - one.maxOffset ||
+    one.priority - other.priority ||
+    one.brokerId - other.brokerId
+  );
 }

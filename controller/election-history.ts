@@ -2,8 +2,7 @@
  * The last changes of a broker group's master and SyncStateSet. They are part of the replicated state,
  * so they survive restarts and changes of the leader. No decision depends on them.
  *
- * Controllers of version 0.1 ignore the cause of a command and leave a saved history unchanged, so the
- * history has gaps for the time in which they ran.
+ * A command without a cause, as 0.1 has stored it, leaves no entry.
  *
  * Each group keeps `EVENTS_MAX` changes of the master, and as many changes of the SyncStateSet.
  */

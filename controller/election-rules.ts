@@ -5,8 +5,7 @@
  */
 
 import { Failure, UNKNOWN_EPOCHS } from '../protocol/mod.ts';
-import { byProgress } from './broker-groups.ts';
-import type { BrokerGroup, Cause } from './commands.ts';
+import { type BrokerGroup, byProgress, type Cause } from './commands.ts';
 import { FENCING_MS, type Occasion } from './election-history.ts';
 import { type Brokers, isKnownBehind, markLagging, mayConfirm } from './fencing.ts';
 import { type Heartbeat, hasMaster, heartbeatOf } from './live-brokers.ts';
@@ -118,7 +117,7 @@ function mayBeNamed(now: Situation, { brokerId }: Heartbeat, occasion: Occasion)
  */
 function isMasterOf(group: BrokerGroup, asker: Occasion['asker']): boolean {
   const isSameEpoch = asker?.masterEpoch === group.masterEpoch && group.masterId !== undefined;
-  // Version 0.1 did not record which process it elected.
+  // A state that 0.1 has stored does not say which process was elected.
   return isSameEpoch && asker.startId === (safetyOf(group).masterStartId ?? asker.startId);
 }
 
@@ -202,8 +201,7 @@ function findLongest(best: Heartbeat, candidates: Heartbeat[], alive: readonly H
 
 /**
  * Prefers the last master if it replicated asynchronously, because no other broker is sure to have all
- * messages. A master that ran version 0.1 is also the only broker whose metadata tables record the
- * deletions.
+ * messages.
  */
 function preferLastMaster(situation: Situation, best: Heartbeat): Heartbeat | string {
   const { group, alive, waitedMs } = situation;

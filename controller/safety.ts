@@ -58,7 +58,7 @@ export function alterSyncStateSet(group: BrokerGroup, command: Command<'alter-sy
   if (!next.includes(masterId)) {
     return new Failure('AlterSyncStateSetFailed', `The master is missing from ${shown}`);
   }
-  // Version 0.1 refuses an unchanged set. Keep the epoch in that case, so that both versions agree.
+  // An unchanged set keeps its epoch. Controllers of all versions must agree on that.
   const syncStateSetEpoch = group.syncStateSetEpoch + Number(!isSame);
   const after = safetyAfterChange(group, next, requiredCopies);
   // Keep the old `laggingMax` while brokers are eligible: the new value covers only the set's members.

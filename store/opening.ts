@@ -51,6 +51,7 @@ import { clearUnreadable } from './log/leftovers.ts';
 import { recordBefore } from './log/log-scan.ts';
 import { LostFiles } from './log/lost-files.ts';
 import { TruncationArchive } from './log/truncation-archive.ts';
+import { removeMisplacedQueues } from './migrations/misplaced-queues.ts';
 import { findMissingLog } from './mismatches.ts';
 import { Observers } from './observers.ts';
 import type { DamageListener } from './queues/consume-queue.ts';
@@ -183,7 +184,7 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, held: Held, comm
   const expiry = new ExpiryClock(runtime, folder, () => dispatch.lastTimestamp);
   const appender = new Appender({ ...derived, clock: expiry, log, writer }, lastTimestamp);
   derived.light.start(log, (name) => queues.remove(name));
-  removeMisplacedQueues(queues, found);
+  removeMisplacedQueues(disk, found.folders.queues, queues, checkpoint);
   const opened = { ...found, ...derived, log, coldLog: new ColdLog(log, derived.cold, options) };
   const repair = createRepairs(runtime, options, { ...opened, recovered });
   queues.onDamage = (...damage) => repair.complete(...damage);
@@ -448,12 +449,4 @@ function openLog(
   if (mode === 'afterCrash' || isRebuilt || hasLeftovers || isCutAtDamage) log.repairEnd(start);
   if (leftoversEnd > end) log.clearUpTo(leftoversEnd);
   return log;
-}
-
-function removeMisplacedQueues(
-  queues: ReturnType<typeof openDerived>['queues'],
-  { checkpoint }: ReturnType<typeof openFiles>,
-): void {
-  if (!queues.removeMisplaced() || checkpoint.point === undefined) return;
-  checkpoint.setPoint({ ...checkpoint.point, topics: queues.countFolders() });
 }

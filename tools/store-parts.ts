@@ -14,10 +14,11 @@ export const storeParts = {
     checkpoint: ['files', 'log', 'index', 'queues', 'light', 'dispatch'],
     repair: ['files', 'log', 'index', 'queues', 'observers.ts', 'dispatch', 'retention'],
     recovery: ['files', 'log', 'index', 'queues', 'light', 'dispatch', 'checkpoint', 'repair'],
+    migrations: ['files', 'queues', 'checkpoint'],
     compaction: ['files', 'log', 'queues', 'retention', 'reading', 'repair'],
   },
   layers: [
-    ['recovery', 'compaction'],
+    ['recovery', 'compaction', 'migrations'],
     ['appending', 'reading', 'checkpoint', 'repair'],
     ['observers.ts', 'dispatch', 'retention'],
     ['light'],

@@ -254,23 +254,15 @@ export class Queues implements Unchecked {
     }
     this.#topics.delete(name);
     this.#names.delete(name);
-    this.#removeFolder(this.#options.folder, name, this.#deps.remover);
+    this.removeSimpleFolder(name);
     this.#removeFolder(this.#batchFolder, name, this.#deps.batchRemover);
     this.#batchTopics.delete(name);
     this.#doubts.delete(name);
   }
 
-  /**
-   * Removes the folders that earlier versions created for batch topics under `consumequeue/`, because
-   * RocketMQ does not start with them. Returns whether there were any.
-   */
-  removeMisplaced(): boolean {
-    const { folder } = this.#options;
-    const misplaced = foldersIn(this.#deps.files.disk, folder).filter((name) => {
-      return this.hasBatches(name);
-    });
-    for (const name of misplaced) this.#removeFolder(folder, name, this.#deps.remover);
-    return misplaced.length > 0;
+  /** Removes the topic's folder under `consumequeue/`. */
+  removeSimpleFolder(name: string): void {
+    this.#removeFolder(this.#options.folder, name, this.#deps.remover);
   }
 
   *#placesOf(name: string): Generator<QueuePlace> {

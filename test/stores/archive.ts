@@ -1,5 +1,5 @@
 /**
- * Unpacks store directories of RocketMQ to any disk. Reads archives that GNU tar has written. The
+ * Unpacks stored fixtures to any disk. Reads archives that GNU tar has written. The
  * library decodes the headers, but not the maps of sparse files, which are read here.
  */
 import { readFileSync } from 'node:fs';
@@ -11,9 +11,14 @@ import { type Disk, makeDurableFolder } from '../../runtime/mod.ts';
 const STORES = fileURLToPath(new URL('../java/fixtures/stores', import.meta.url));
 const BLOCK = 512;
 
-/** Unpacks the store `name` of the fixtures to `folder/store`. */
+/** Unpacks the store `name` of RocketMQ's fixtures to `folder/store`. */
 export function layOut(disk: Disk, name: string, folder: string): void {
-  const archive = zstdDecompressSync(readFileSync(`${STORES}/${name}.tar.zst`));
+  unpack(disk, `${STORES}/${name}.tar.zst`, folder);
+}
+
+export function unpack(disk: Disk, path: string, folder: string): void {
+  makeDurableFolder(disk, folder);
+  const archive = zstdDecompressSync(readFileSync(path));
   for (let at = 0; archive[at] !== 0 && at < archive.length;) {
     at = layOutEntry(disk, archive, at, folder);
   }

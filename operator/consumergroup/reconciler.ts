@@ -5,29 +5,16 @@ import {
   finalizers,
   readObject,
 } from '../../manifest/mod.ts';
-import { AssertionError } from '../../runtime/mod.ts';
+import { assert } from '../../runtime/mod.ts';
 import type { GroupSettings } from '../admin/mod.ts';
-import {
-  type Context,
-  type Outcome,
-  type Reconciler,
-  resources,
-  type Stall,
-  writeStatus,
-} from '../kube/mod.ts';
+import { type Reconciler, resources, type Stall } from '../kube/mod.ts';
 import { act } from '../topics-and-groups/act.ts';
-import { signedInFor } from '../topics-and-groups/cluster-view.ts';
-import { followsOf } from '../topics-and-groups/duplicates.ts';
-import { type EntityKind, isClaimed, type LiveEntity } from '../topics-and-groups/kind.ts';
-import { observeEntity, type Wanted } from '../topics-and-groups/observe.ts';
+import { type EntityKind, isClaimedAfter, type LiveEntity } from '../topics-and-groups/kind.ts';
+import type { Wanted } from '../topics-and-groups/observe.ts';
 import { planEntity } from '../topics-and-groups/plan.ts';
+import { type EntityPass, entityReconciler, type Synced } from '../topics-and-groups/reconciler.ts';
 import { type Scope, whyForeign, whyUnreadable } from '../topics-and-groups/scope.ts';
-import {
-  entityStatus,
-  syncedBrokers,
-  withProblem,
-  withRefusals,
-} from '../topics-and-groups/status.ts';
+import { syncedBrokers, withProblem, withRefusals } from '../topics-and-groups/status.ts';
 import { differences, settingsOf, whyInvalid } from './settings.ts';
 
 const kind: EntityKind<GroupSettings> = {
@@ -41,42 +28,14 @@ const kind: EntityKind<GroupSettings> = {
 };
 
 export function consumerGroupReconciler(): Reconciler<LiveEntity> {
-  return {
-    name: 'consumergroup',
-    resource: resources.consumerGroups,
-    owns: [],
-    follows: followsOf(resources.consumerGroups),
-    reconcile: async (object, context) => reconcile(object, await signedInFor(object, context)),
-  };
-}
-
-async function reconcile(object: LiveEntity, context: Context): Promise<Outcome> {
-  const read = readObject('ConsumerGroup', object);
-  const wanted: Wanted = 'manifest' in read ? wantedOf(object, read.manifest) : { unusable: read };
-  const name = 'name' in wanted ? wanted.name : object.metadata.name;
-  const { observed, cluster } = await observeEntity(kind, object, wanted, context);
-  const plan = planEntity(observed, {
-    settingsFor: ({ found }) =>
-      settingsOf(requireManifest(read), found === 'none' ? undefined : found),
-    differences,
+  return entityReconciler(kind, {
+    read: (object) => readObject('ConsumerGroup', object),
+    wanted: wantedOf,
+    sync,
   });
-  const refusals = await act({ kind, object, name, cluster, context }, plan.actions);
-  const problem = 'manifest' in read ? findCanaryStall(read.manifest) : undefined;
-  const said = withProblem(withRefusals(plan, refusals), problem);
-  if (said.conditions.length > 0) {
-    const isOurs =
-      isClaimed(object, kind) || plan.actions.some((action) => action.kind === 'Claim');
-    await writeStatus(context, resources.consumerGroups, object, {
-      ...entityStatus(object, said, { extra: [], nowMs: context.clock.wallMs() }),
-      ...(isOurs ? { groupName: name } : {}),
-      brokers: syncedBrokers(observed, plan),
-    });
-  }
-  const { requeueAfterMs } = said;
-  return requeueAfterMs === undefined ? {} : { requeueAfterMs };
 }
 
-function wantedOf({ metadata }: LiveEntity, group: ConsumerGroup): Wanted {
+function wantedOf(group: ConsumerGroup, { metadata }: LiveEntity): Wanted {
   const { clusterRef, deletionPolicy, lite } = group.spec;
   const name = consumerGroupName(group);
   // Skip the access check of the lite topic during a deletion: the grant may have ended already.
@@ -86,12 +45,29 @@ function wantedOf({ metadata }: LiveEntity, group: ConsumerGroup): Wanted {
   return { name, clusterRef, brokerSets: [], deletionPolicy, whyOutside };
 }
 
+async function sync(
+  pass: EntityPass<ConsumerGroup, GroupSettings>,
+): Promise<Synced<GroupSettings>> {
+  const { object, manifest: group, seen, context } = pass;
+  const name = group ? consumerGroupName(group) : object.metadata.name;
+  const plan = planEntity(seen.observed, {
+    settingsFor: ({ found }) => {
+      assert(group !== undefined, 'a valid spec, to compare a broker with');
+      return settingsOf(group, found === 'none' ? undefined : found);
+    },
+    differences,
+  });
+  const refusals = await act({ kind, object, name, cluster: seen.cluster, context }, plan.actions);
+  return {
+    said: withProblem(withRefusals(plan, refusals), group && findCanaryStall(group)),
+    status: {
+      ...(isClaimedAfter(plan, object, kind) && { groupName: name }),
+      brokers: syncedBrokers(seen.observed, plan),
+    },
+  };
+}
+
 function findCanaryStall({ spec }: ConsumerGroup): Stall | undefined {
   const message = whyInvalid(spec.canary);
   return message === undefined ? undefined : { reason: 'InvalidSpec', message };
-}
-
-function requireManifest(read: ReturnType<typeof readObject<'ConsumerGroup'>>): ConsumerGroup {
-  if ('manifest' in read) return read.manifest;
-  throw new AssertionError('Expected a valid spec, to compare a broker with');
 }

@@ -3,36 +3,23 @@ import { ownsName } from '../../access/mod.ts';
 import type { Grant } from '../../client/mod.ts';
 import { finalizers, readObject, type Tenant, type Topic, tenantName } from '../../manifest/mod.ts';
 import { assert } from '../../runtime/mod.ts';
-import {
-  type Context,
-  type Follow,
-  type Outcome,
-  type Reconciler,
-  resources,
-  type Stall,
-  writeStatus,
-} from '../kube/mod.ts';
+import { type Context, type Follow, type Reconciler, resources, type Stall } from '../kube/mod.ts';
 import { act } from '../topics-and-groups/act.ts';
 import type { EntityPlan } from '../topics-and-groups/actions.ts';
-import { signedInFor } from '../topics-and-groups/cluster-view.ts';
-import { clusterKeyOf, followsOf, nameForClients } from '../topics-and-groups/duplicates.ts';
+import { clusterKeyOf, nameForClients } from '../topics-and-groups/duplicates.ts';
 import {
   type GrantResults,
   NO_GRANTS,
   syncGrants,
   withGrants,
 } from '../topics-and-groups/grants.ts';
-import { type EntityKind, isClaimed, type LiveEntity } from '../topics-and-groups/kind.ts';
-import { observeEntity, type Seen, type Wanted } from '../topics-and-groups/observe.ts';
+import { type EntityKind, isClaimedAfter, type LiveEntity } from '../topics-and-groups/kind.ts';
+import type { Seen } from '../topics-and-groups/observe.ts';
 import { planEntity } from '../topics-and-groups/plan.ts';
+import { type EntityPass, entityReconciler, type Synced } from '../topics-and-groups/reconciler.ts';
 import { awaitingEnd, isEnding } from '../topics-and-groups/removal.ts';
 import { hasAuth, NO_AUTH } from '../topics-and-groups/scope.ts';
-import {
-  entityStatus,
-  syncedBrokers,
-  withProblem,
-  withRefusals,
-} from '../topics-and-groups/status.ts';
+import { syncedBrokers, withProblem, withRefusals } from '../topics-and-groups/status.ts';
 import { tenantsOf, whyContested } from '../topics-and-groups/tenancy.ts';
 import { keepOtherUsers, type OtherUsers } from './other-users.ts';
 import { differences, settingsOf, type TenantSettings } from './settings.ts';
@@ -69,22 +56,23 @@ const GRANTING_TOPICS: Follow = {
 };
 
 export function tenantReconciler(): Reconciler<LiveEntity> {
-  return {
-    name: 'tenant',
-    resource: resources.tenants,
-    owns: [],
-    follows: [...followsOf(resources.tenants), GRANTING_TOPICS],
-    reconcile: async (object, context) => reconcile(object, await signedInFor(object, context)),
-  };
+  return entityReconciler(kind, {
+    follows: [GRANTING_TOPICS],
+    read: (object) => readObject('Tenant', object),
+    wanted: (tenant) => ({
+      ...tenant.spec,
+      name: tenantName(tenant),
+      brokerSets: [],
+      endsAccess: endsAccess(tenant),
+    }),
+    sync,
+  });
 }
 
-async function reconcile(object: LiveEntity, context: Context): Promise<Outcome> {
-  const read = readObject('Tenant', object);
-  const tenant = 'manifest' in read ? read.manifest : undefined;
+async function sync(pass: EntityPass<Tenant, TenantSettings>): Promise<Synced<TenantSettings>> {
+  const { object, manifest: tenant, context } = pass;
   const name = nameForClients(object);
-  const endsAccess = tenant?.spec.otherUsers !== 'Keep';
-  const wanted = wantedOf(read, name, endsAccess);
-  const seen = needingAuth(await observeEntity(kind, object, wanted, context));
+  const seen = needingAuth(pass.seen);
   const planned = planEntity(seen.observed, {
     settingsFor: ({ found }) => {
       assert(tenant !== undefined, 'a valid spec, to compare a broker with');
@@ -93,37 +81,31 @@ async function reconcile(object: LiveEntity, context: Context): Promise<Outcome>
     differences,
   });
   const facts = { object, name, cluster: seen.cluster, context };
-  const plan = endsAccess ? await afterUsers(planned, seen, facts) : planned;
+  const plan = endsAccess(tenant) ? await afterUsers(planned, seen, facts) : planned;
   // The Tenant is gone once `act` drops its finalizer.
   await hideLimitsOfDeleted(object, name, context);
   const refusals = await act({ kind, ...facts }, plan.actions);
-  const isOurs = isClaimed(object, kind) || plan.actions.some((one) => one.kind === 'Claim');
+  const isOurs = isClaimedAfter(plan, object, kind);
   const done = withRefusals(plan, refusals);
   const { said, otherUsers } =
-    tenant && isOurs ? await complete({ object, tenant }, seen, done, context) : { said: done };
-  if (said.conditions.length > 0) {
-    const report = isOurs && (await readTenant(name, seen, context));
-    await writeStatus(context, resources.tenants, object, {
-      ...entityStatus(object, said, { extra: [], nowMs: context.clock.wallMs() }),
+    tenant && isOurs ? await complete(object, tenant, seen, done, context) : { said: done };
+  const report = isOurs && said.conditions.length > 0 && (await readTenant(name, seen, context));
+  return {
+    said: { ...said, requeueAfterMs: Math.min(said.requeueAfterMs ?? Infinity, USE_POLL_MS) },
+    status: {
       ...(report && {
         tenantName: name,
         ...otherUsersField(object, otherUsers),
         ...tenantFacts(object, report),
       }),
       brokers: syncedBrokers(seen.observed, plan),
-    });
-    if (report) await showLimits(object, name, report, context);
-  }
-  return { requeueAfterMs: Math.min(said.requeueAfterMs ?? Infinity, USE_POLL_MS) };
+    },
+    ...(report && { afterStatus: () => showLimits(object, name, report, context) }),
+  };
 }
 
-function wantedOf(
-  read: ReturnType<typeof readObject<'Tenant'>>,
-  name: string,
-  endsAccess: boolean,
-): Wanted {
-  if (!('manifest' in read)) return { unusable: read };
-  return { ...read.manifest.spec, name, brokerSets: [], endsAccess };
+function endsAccess(tenant: Tenant | undefined): boolean {
+  return tenant?.spec.otherUsers !== 'Keep';
 }
 
 /** A deleted Tenant stays until all its other users are disabled. */
@@ -147,7 +129,8 @@ function needingAuth(seen: Seen<TenantSettings>): Seen<TenantSettings> {
 
 /** Handles grants, unmanaged users and namespace conflicts. Their problems delay no other step. */
 async function complete(
-  { object, tenant }: { readonly object: LiveEntity; readonly tenant: Tenant },
+  object: LiveEntity,
+  tenant: Tenant,
   seen: Seen<TenantSettings>,
   plan: EntityPlan<TenantSettings>,
   context: Context,

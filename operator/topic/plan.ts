@@ -12,7 +12,6 @@ import { differences, withFixedAttributes } from './settings.ts';
 import type { Shrink } from './shrink.ts';
 
 export interface TopicPlan extends EntityPlan<TopicSettings> {
-  readonly extra: readonly StatedCondition[];
   readonly shrink: TopicStatus['shrink'];
   readonly leaving: LeavingPlan;
 }
@@ -70,7 +69,7 @@ function planShrinking(observed: Observed<TopicSettings>, shrink: Shrink): WithS
   const plan = planEntity(observed, { settingsFor, differences });
   const hasAnswers = observed.brokers.some(({ found }) => found !== undefined);
   if (plan.phase === 'Failed' || plan.phase === 'Deleting' || !hasAnswers) {
-    return { ...plan, extra: [], shrink: undefined };
+    return { ...plan, shrink: undefined };
   }
   if (shrink.status === undefined) {
     const message = 'there are as many queues as the spec says';

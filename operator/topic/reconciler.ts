@@ -2,23 +2,13 @@
 import { finalizers, readObject, type Topic, topicName } from '../../manifest/mod.ts';
 import { AssertionError } from '../../runtime/mod.ts';
 import type { TopicSettings } from '../admin/mod.ts';
-import {
-  type Context,
-  type Outcome,
-  type Reconciler,
-  resources,
-  writeStatus,
-} from '../kube/mod.ts';
+import { type Reconciler, resources } from '../kube/mod.ts';
 import { act } from '../topics-and-groups/act.ts';
-import {
-  type ClusterView,
-  type GroupPlace,
-  signedInFor,
-} from '../topics-and-groups/cluster-view.ts';
-import { followsOf } from '../topics-and-groups/duplicates.ts';
+import type { ClusterView, GroupPlace } from '../topics-and-groups/cluster-view.ts';
 import { NO_GRANTS, withGrants } from '../topics-and-groups/grants.ts';
 import { type EntityKind, isClaimed } from '../topics-and-groups/kind.ts';
-import { observeEntity, type Wanted } from '../topics-and-groups/observe.ts';
+import type { Wanted } from '../topics-and-groups/observe.ts';
+import { type EntityPass, entityReconciler, type Synced } from '../topics-and-groups/reconciler.ts';
 import { type Scope, whyForeign } from '../topics-and-groups/scope.ts';
 import { withRefusals } from '../topics-and-groups/status.ts';
 import { afterGrants, keepGrants } from './grants.ts';
@@ -51,22 +41,19 @@ const kind: EntityKind<TopicSettings> = {
 };
 
 export function topicReconciler(): Reconciler<LiveTopic> {
-  return {
-    name: 'topic',
-    resource: resources.topics,
-    owns: [],
-    follows: followsOf(resources.topics),
-    reconcile: async (object, context) => reconcile(object, await signedInFor(object, context)),
-  };
+  return entityReconciler(kind, {
+    read: (object) => readObject('Topic', object),
+    wanted: wantedOf,
+    sync,
+  });
 }
 
-async function reconcile(object: LiveTopic, context: Context): Promise<Outcome> {
-  const read = readObject('Topic', object);
-  const wanted: Wanted = 'manifest' in read ? wantedOf(object, read.manifest) : { unusable: read };
-  const name = 'name' in wanted ? wanted.name : object.metadata.name;
-  const found = await observeEntity(kind, object, wanted, context);
-  const seen = await withUnread(object, name, found, context);
-  const topic = 'manifest' in read ? read.manifest : undefined;
+async function sync(
+  pass: EntityPass<Topic, TopicSettings, LiveTopic>,
+): Promise<Synced<TopicSettings>> {
+  const { object, manifest: topic, context } = pass;
+  const name = topic ? topicName(topic) : object.metadata.name;
+  const seen = await withUnread(object, name, pass.seen, context);
   const removals = topic
     ? await observeRemovals(object, topic, seen, context)
     : unknownRemovals(object);
@@ -86,16 +73,15 @@ async function reconcile(object: LiveTopic, context: Context): Promise<Outcome> 
   const { awaited } = readers;
   const said = { ...plan, ...withGrants(withRefusals(plan, refusals), grants) };
   const facts = { object, name, seen, isClaimed: isClaimed(object, kind) };
-  if (said.conditions.length > 0) {
-    const status = topicStatus(facts, said, { awaited, nowMs: context.clock.wallMs() });
-    await writeStatus(context, resources.topics, object, status);
-  }
-  reportRemovals(facts, said, context);
   const requeueAfterMs = said.requeueAfterMs ?? (awaited.length > 0 ? AWAITED_POLL_MS : undefined);
-  return requeueAfterMs === undefined ? {} : { requeueAfterMs };
+  return {
+    said: { ...said, ...(requeueAfterMs !== undefined && { requeueAfterMs }) },
+    status: topicStatus(facts, said, awaited),
+    afterStatus: () => reportRemovals(facts, said, context),
+  };
 }
 
-function wantedOf(object: LiveTopic, topic: Topic): Wanted {
+function wantedOf(topic: Topic, object: LiveTopic): Wanted {
   const { clusterRef, brokerSets, deletionPolicy } = topic.spec;
   const left = (cluster: ClusterView): readonly GroupPlace[] =>
     leavingPlaces(object, topic, { cluster });

@@ -1,5 +1,5 @@
 /**
- * The status of a `Topic`, from its plan. Pure.
+ * The status fields that only a `Topic` has, from its plan. Pure.
  *
  * `brokerStatus` also records which broker groups got the topic. An entry stays until the topic is gone
  * from that group or is no longer managed. It stays even if the broker does not answer.
@@ -7,7 +7,6 @@
 import type { TopicStatus } from '../../manifest/mod.ts';
 import type { TopicSettings } from '../admin/mod.ts';
 import type { Seen } from '../topics-and-groups/observe.ts';
-import { entityStatus } from '../topics-and-groups/status.ts';
 import { isManaging, type LiveTopic, listedGroups } from './observe.ts';
 import type { TopicPlan } from './plan.ts';
 
@@ -26,15 +25,14 @@ const ENTRIES_MAX = 128;
 export function topicStatus(
   facts: TopicFacts,
   plan: TopicPlan,
-  { awaited, nowMs }: { readonly awaited: readonly string[]; readonly nowMs: number },
+  awaited: readonly string[],
 ): object {
-  const { object, name, seen } = facts;
-  const { extra, shrink, actions, leaving } = plan;
+  const { name, seen } = facts;
+  const { shrink, actions, leaving } = plan;
   const isOurs = facts.isClaimed || actions.some((action) => action.kind === 'Claim');
   // Record broker groups only for a managed topic, because the record permits deleting it there.
   const brokers = isOurs ? brokerEntries(facts, plan) : [];
   return {
-    ...entityStatus(object, plan, { extra, nowMs }),
     ...(isOurs ? { topicName: name } : {}),
     ...(shrink === undefined ? {} : { shrink }),
     brokers: seen.observed.brokers.filter(({ found }) => typeof found === 'object').length,

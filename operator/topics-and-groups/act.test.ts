@@ -137,15 +137,13 @@ describe('a namespace that is being deleted', () => {
 
 test('`syncedAt` stays the same while nothing changes', () => {
   const plan = { actions: [], phase: 'Ready', conditions: [], isSynced: true } as const;
-  const first = entityStatus(object(), plan, { extra: [], nowMs: 1000 });
+  const first = entityStatus(object(), plan, 1000);
   expect(first.syncedAt).toBe('1970-01-01T00:00:01Z');
-  const next = entityStatus({ ...object(), status: first }, plan, { extra: [], nowMs: 9000 });
+  const next = entityStatus({ ...object(), status: first }, plan, 9000);
   expect(next.syncedAt).toBe(first.syncedAt);
   const { metadata } = object();
   const changed = { ...object(), metadata: { ...metadata, generation: 2 }, status: first };
-  expect(entityStatus(changed, plan, { extra: [], nowMs: 9000 }).syncedAt).toBe(
-    '1970-01-01T00:00:09Z',
-  );
+  expect(entityStatus(changed, plan, 9000).syncedAt).toBe('1970-01-01T00:00:09Z');
 });
 
 test('an object is stalled with the refusals of the brokers', () => {

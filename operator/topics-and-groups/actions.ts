@@ -23,6 +23,8 @@ export interface EntityPlan<Settings> {
   readonly actions: readonly EntityAction<Settings>[];
   readonly phase: Phase;
   readonly conditions: readonly StatedCondition[];
+  /** Conditions that only one of the kinds has. */
+  readonly extra?: readonly StatedCondition[];
   readonly isSynced: boolean;
   readonly requeueAfterMs?: number;
 }

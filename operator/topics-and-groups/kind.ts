@@ -5,6 +5,7 @@
 import type { ClusterReference, FinalizerName, Metadata } from '../../manifest/mod.ts';
 import type { ChangeAnswer, ClusterAccess, Found } from '../admin/mod.ts';
 import type { KubeObject, Resource } from '../kube/mod.ts';
+import type { EntityPlan } from './actions.ts';
 import type { EntityObject } from './duplicates.ts';
 
 /** The object with its defaults. */
@@ -68,6 +69,15 @@ export function isClaimed<Settings>(
   { claimField }: EntityKind<Settings>,
 ): boolean {
   return status?.[claimField] !== undefined;
+}
+
+/** Whether the object manages the entity once `plan` is carried out. */
+export function isClaimedAfter<Settings>(
+  plan: EntityPlan<Settings>,
+  object: LiveEntity,
+  kind: EntityKind<Settings>,
+): boolean {
+  return isClaimed(object, kind) || plan.actions.some((action) => action.kind === 'Claim');
 }
 
 export function annotationOf({ metadata }: KubeObject, name: string): string | undefined {

@@ -1,5 +1,4 @@
-/** The status fields that topics and consumer groups share, from the plan. Pure. */
-import type { StatedCondition } from '../../manifest/mod.ts';
+/** The status fields that all entities share, from the plan. Pure. */
 import { type Stall, stampConditions, timeText } from '../kube/mod.ts';
 import { condition, type EntityPlan, isFinalizerDrop, SOON_MS } from './actions.ts';
 import type { EntityStatus, LiveEntity } from './kind.ts';
@@ -49,11 +48,10 @@ export function firstOf(problems: readonly string[]): string {
   return [...problems.slice(0, SHOWN_MAX), ...more].join('; ');
 }
 
-/** `extra` are conditions that only one of the kinds has. */
 export function entityStatus(
   { metadata, status }: LiveEntity,
   plan: EntityPlan<unknown>,
-  { extra, nowMs }: { readonly extra: readonly StatedCondition[]; readonly nowMs: number },
+  nowMs: number,
 ): EntityStatus & Readonly<Record<string, unknown>> {
   const now = timeText(nowMs);
   const { generation = 0 } = metadata;
@@ -65,7 +63,7 @@ export function entityStatus(
   return {
     observedGeneration: generation,
     phase: plan.phase,
-    conditions: stampConditions([...plan.conditions, ...extra], { generation, nowMs }),
+    conditions: stampConditions([...plan.conditions, ...(plan.extra ?? [])], { generation, nowMs }),
     ...(syncedAt === undefined ? {} : { syncedAt }),
     ...(wasStandby && !plan.isSynced && { wasStandby }),
   };

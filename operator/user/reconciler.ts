@@ -14,25 +14,16 @@ import {
 } from '../kube/mod.ts';
 import { act } from '../topics-and-groups/act.ts';
 import type { EntityPlan } from '../topics-and-groups/actions.ts';
-import { clusterView, signedInFor } from '../topics-and-groups/cluster-view.ts';
-import { followsOf, nameForClients } from '../topics-and-groups/duplicates.ts';
-import { type EntityKind, type LiveEntity } from '../topics-and-groups/kind.ts';
-import {
-  type Observed,
-  observeEntity,
-  type Seen,
-  type Wanted,
-} from '../topics-and-groups/observe.ts';
+import { clusterView } from '../topics-and-groups/cluster-view.ts';
+import { nameForClients } from '../topics-and-groups/duplicates.ts';
+import type { EntityKind, LiveEntity } from '../topics-and-groups/kind.ts';
+import type { Observed, Seen, Wanted } from '../topics-and-groups/observe.ts';
 import { planEntity } from '../topics-and-groups/plan.ts';
+import { type EntityPass, entityReconciler, type Synced } from '../topics-and-groups/reconciler.ts';
 import { hasAuth, NO_AUTH } from '../topics-and-groups/scope.ts';
-import {
-  entityStatus,
-  syncedBrokers,
-  withProblem,
-  withRefusals,
-} from '../topics-and-groups/status.ts';
+import { syncedBrokers, withProblem, withRefusals } from '../topics-and-groups/status.ts';
 import type { LiveTenant } from '../topics-and-groups/tenancy.ts';
-import { findClaim } from './claim.ts';
+import { type Claim, findClaim } from './claim.ts';
 import { credentialsOf, type UserCredentials } from './credentials.ts';
 import { membershipOf, usersOn } from './membership.ts';
 import { findReservation } from './reserved-names.ts';
@@ -62,43 +53,31 @@ const GRANTS: Follow = {
 };
 
 export function userReconciler(): Reconciler<LiveEntity> {
-  return {
-    name: 'user',
-    resource: resources.users,
+  return entityReconciler(kind, {
     owns: [resources.secrets, resources.configMaps],
-    follows: [...followsOf(resources.users), GRANTS],
-    reconcile: async (object, context) => reconcile(object, await signedInFor(object, context)),
-  };
+    follows: [GRANTS],
+    read: (object) => readObject('User', object),
+    wanted: (user, _object, context) => wantedOf(user, context),
+    prepare: async ({ object, manifest, context }, wanted) => {
+      const isReserved = manifest !== undefined && 'unusable' in wanted;
+      const claim = isReserved ? undefined : findClaim(object, context.caches);
+      return { object: await noteTenant(object, claim?.tenant, context), note: claim };
+    },
+    sync,
+  });
 }
 
-async function reconcile(live: LiveEntity, context: Context): Promise<Outcome> {
-  const read = readObject('User', live);
-  const user = 'manifest' in read ? read.manifest : undefined;
-  const wanted: Wanted =
-    'manifest' in read ? await wantedOf(read.manifest, context) : { unusable: read };
-  const isReserved = user !== undefined && 'unusable' in wanted;
-  const claim = isReserved ? undefined : findClaim(live, context.caches);
-  const object = await noteTenant(live, claim?.tenant, context);
-  const seen = await observeEntity(kind, object, wanted, context);
+async function sync(
+  { object, manifest: user, seen, context }: EntityPass<User, WholeUser>,
+  claim: Claim | undefined,
+): Promise<Synced<WholeUser>> {
   const apply = () =>
-    sync(object, user && keepingPassword(user, seen, context.caches), seen, context);
+    applySpec(object, user && keepingPassword(user, seen, context.caches), seen, context);
   const { said, status } = await (claim
     ? withRevocation({ kind, object, claim, observed: seen.observed }, context, apply)
     : apply());
-  if (said.conditions.length > 0) {
-    const { userName: claimed, tenant, passwordRequest } = object.status ?? {};
-    const shared = entityStatus(object, said, { extra: [], nowMs: context.clock.wallMs() });
-    const fields = Object.entries({
-      ...shared,
-      userName: claimed,
-      tenant,
-      passwordRequest,
-      ...status,
-    });
-    const present = fields.filter(([, value]) => value !== undefined);
-    await writeStatus(context, resources.users, object, Object.fromEntries(present));
-  }
-  return earliestOf(said.requeueAfterMs);
+  const { userName: claimed, tenant, passwordRequest } = object.status ?? {};
+  return { said, status: { userName: claimed, tenant, passwordRequest, ...status } };
 }
 
 /** Writes the tenant to the status. This is done before the other steps, because they may fail. */
@@ -113,7 +92,7 @@ async function noteTenant(
   return { ...object, status };
 }
 
-async function sync(
+async function applySpec(
   object: LiveEntity,
   user: User | undefined,
   seen: Seen<WholeUser>,

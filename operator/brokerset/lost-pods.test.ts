@@ -26,7 +26,7 @@ const lossesAt = (facts: Partial<ObservedGroup>, nowMs = NOW_MS) =>
   lossesOf(exampleObserved([exampleGroup(0, facts)], { nowMs })).get('it-0');
 
 const noFindings = {
-  refusals: { settings: new Map(), volumes: [] },
+  refusals: { settings: new Map(), volumes: [], routes: [] },
   problems: [],
   unsettled: [],
   generation: 1,

@@ -22,7 +22,9 @@ import { report } from '../workload/events.ts';
 import {
   BUSY_MS,
   followUnits,
+  polledOutcome,
   reconcileWorkload,
+  UNIT_STEPS,
   type WorkloadKind,
   type WorkloadOptions,
 } from '../workload/reconciler.ts';
@@ -134,6 +136,7 @@ async function reconcile(
 }
 
 const kind: WorkloadKind<LiveBrokerSet, BrokerSet, Observed, Plan, Action, BrokerSetStatus> = {
+  ...UNIT_STEPS,
   read: (object) => {
     const read = readObject('BrokerSet', object);
     const isDeleting = object.metadata.deletionTimestamp !== undefined;
@@ -158,10 +161,14 @@ const kind: WorkloadKind<LiveBrokerSet, BrokerSet, Observed, Plan, Action, Broke
   reportMore: ({ object, context }, status) => {
     for (const event of eventsOf(object.status, status)) report(context, object, event);
   },
-  // Poll, because the Service must follow elections, and an election may change no watched object.
-  pollMs: ({ spec }) => (spec.advertise.target === 'Master' ? BUSY_MS : undefined),
-  requeueAfterMs: ({ scaling: { blocked, waiting } }) => {
-    if (blocked !== undefined) return BLOCKED_MS;
-    return waiting.length > 0 ? BUSY_MS : undefined;
+  outcome: (status, planned, { spec }) => {
+    // Poll, because the Service must follow elections, and an election may change no watched object.
+    const pollMs = spec.advertise.target === 'Master' ? BUSY_MS : undefined;
+    return polledOutcome(status, planned, scalingDelayMs(planned), pollMs);
   },
 };
+
+function scalingDelayMs({ scaling: { blocked, waiting } }: Plan): number | undefined {
+  if (blocked !== undefined) return BLOCKED_MS;
+  return waiting.length > 0 ? BUSY_MS : undefined;
+}

@@ -20,7 +20,12 @@ import { formatAddress } from '../../runtime/mod.ts';
 import type { ControllerFacts } from '../admin/mod.ts';
 import { type Context, type Reconciler, resources } from '../kube/mod.ts';
 import type { PodFacts } from '../workload/pod-facts.ts';
-import { followUnits, reconcileWorkload, type WorkloadKind } from '../workload/reconciler.ts';
+import {
+  followUnits,
+  reconcileWorkload,
+  UNIT_STEPS,
+  type WorkloadKind,
+} from '../workload/reconciler.ts';
 import {
   type LiveServers,
   type ObservedServers,
@@ -72,6 +77,7 @@ const kind: WorkloadKind<
   UnitAction,
   ControllerStatus
 > = {
+  ...UNIT_STEPS,
   read: (object) => readObject('Controller', object),
   observe: async (object, manifest, context) => {
     const observed = await observeServers(object, manifest, context, {

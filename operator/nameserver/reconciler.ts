@@ -16,7 +16,12 @@ import {
 } from '../../manifest/mod.ts';
 import { formatAddress } from '../../runtime/mod.ts';
 import { type Reconciler, resources } from '../kube/mod.ts';
-import { followUnits, reconcileWorkload, type WorkloadKind } from '../workload/reconciler.ts';
+import {
+  followUnits,
+  reconcileWorkload,
+  UNIT_STEPS,
+  type WorkloadKind,
+} from '../workload/reconciler.ts';
 import {
   type LiveServers,
   type ObservedServers,
@@ -60,6 +65,7 @@ const kind: WorkloadKind<
   UnitAction,
   NameServerStatus
 > = {
+  ...UNIT_STEPS,
   read: (object) => readObject('NameServer', object),
   observe: (object, manifest, context) =>
     observeServers(object, manifest, context, {

@@ -45,6 +45,8 @@ export interface Observed {
   readonly was: ProxyStatus | undefined;
   readonly nowMs: number;
   readonly version: string;
+  /** Whether a new pod template is held back. See `workload/rendered-by.ts`. */
+  readonly keepsPods?: boolean;
 }
 
 /** The phases of ended pods. Unlike a StatefulSet, a Deployment leaves evicted pods behind. */

@@ -6,46 +6,57 @@ import {
   proxyProperties,
   type Rendered,
 } from '../../manifest/mod.ts';
+import type { Steps } from '../workload/carry-out.ts';
 import { isOldRelease } from '../workload/release.ts';
 import { checkProperties } from '../workload/settings/refused-settings.ts';
 import type { Observed } from './observe.ts';
 
-export interface Plan {
+export interface Action {
+  /** The Service of a listener that was turned off is unused. */
+  readonly kind: 'DeleteUnusedServices' | 'ApplyRoutes';
+}
+
+export interface Plan extends Steps<Action> {
   readonly objects: readonly Rendered[];
   readonly refusedKeys: ReadonlyMap<string, string>;
-  readonly isPaused: boolean;
   /** Whether a new pod template is held back, because of a pause or a staged operator upgrade. */
   readonly isHeld: boolean;
 }
 
 const TEMPLATE_HASH = annotations.templateHash.name;
 
-/** If `keepsPods` is true, a new pod template is held back. See `workload/rendered-by.ts`. */
-export function planProxy(observed: Observed, keys: KeyTable, keepsPods: boolean): Plan {
-  const { manifest, nameServers, deployment, file, pods, version } = observed;
+export function planProxy(observed: Observed, keys: KeyTable): Plan {
+  const { manifest, nameServers, deployment, file, pods, version, keepsPods = false } = observed;
   const isPaused = manifest.metadata.annotations[annotations.paused.name] === 'true';
-  if (nameServers === undefined) {
-    return { objects: [], refusedKeys: new Map(), isPaused, isHeld: false };
-  }
+  const idle: Plan = {
+    objects: [],
+    quiet: [],
+    disruptive: undefined,
+    roll: { gates: [], skipped: [] },
+    refusedKeys: new Map(),
+    isPaused,
+    isHeld: false,
+  };
+  if (nameServers === undefined) return idle;
   const { properties, refused, whyUnstartable } = checkProperties(
     proxyProperties(manifest, nameServers),
     file,
     keys,
   );
   if (whyUnstartable !== undefined && !isOldRelease(manifest.spec)) {
-    return { objects: [], refusedKeys: new Map([['', whyUnstartable]]), isPaused, isHeld: false };
+    return { ...idle, refusedKeys: new Map([['', whyUnstartable]]) };
   }
   const objects = proxyObjects(manifest, version, properties);
   const wanted = objects.find(({ kind }) => kind === 'Deployment');
-  const [hash, wantedHash] = [deployment, wanted].map(
-    (one) => one?.metadata.annotations?.[TEMPLATE_HASH],
-  );
+  const hash = deployment?.metadata.annotations?.[TEMPLATE_HASH];
+  const wantedHash = wanted?.metadata.annotations?.[TEMPLATE_HASH];
   const mustWait = isPaused || (keepsPods && pods.some(({ isReady }) => isReady));
   const isHeld = mustWait && hash !== undefined && hash !== wantedHash;
   return {
+    ...idle,
     objects: isHeld ? objects.filter((one) => one !== wanted) : objects,
+    quiet: isPaused ? [] : [{ kind: 'DeleteUnusedServices' }, { kind: 'ApplyRoutes' }],
     refusedKeys: refused,
-    isPaused,
     isHeld,
   };
 }

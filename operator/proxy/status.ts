@@ -13,23 +13,24 @@ import type { Findings } from '../workload/carry-out.ts';
 import { stalledCondition, underWay } from '../workload/conditions.ts';
 import { creationProblem } from '../workload/pod-events.ts';
 import { commonVersion } from '../workload/pod-facts.ts';
+import type { RouteTrouble } from '../workload/refusals.ts';
 import { pausedCondition } from '../workload/rolling-update/conditions.ts';
 import { findStuckPod } from '../workload/rolling-update/plan.ts';
-import type { RouteTrouble } from '../workload/routes.ts';
 import { PROGRESS_DEADLINE_MS } from '../workload/servers/plan.ts';
 import { stalledPhase } from '../workload/status.ts';
 import { isNew, whyNotReady } from '../workload/unit.ts';
 import type { Observed } from './observe.ts';
 import type { Plan } from './plan.ts';
 
-export function proxyStatus(
-  observed: Observed,
-  plan: Plan,
-  findings: Findings,
-  routes: readonly RouteTrouble[],
-): ProxyStatus {
+interface Facts extends Findings {
+  readonly observed: Observed;
+  readonly plan: Plan;
+}
+
+export function proxyStatus({ observed, plan, ...findings }: Facts): ProxyStatus {
   const { manifest, pods, endpoints, nowMs, version } = observed;
   const { generation } = findings;
+  const { routes } = findings.refusals;
   const stuck = findStall(observed, plan, findings);
   const stalled = stuck ?? findRefusedRoute(routes);
   // Report the work even if a route is refused, as the cluster must see when a rolling update ends.
@@ -59,8 +60,7 @@ export function proxyStatus(
   };
 }
 
-/** Whether all pods are ready and have the newest template. */
-export function isUpToDate(observed: Observed, plan: Plan, findings: Findings): boolean {
+export function isUpToDate({ observed, plan, ...findings }: Facts): boolean {
   return (
     !plan.isHeld && findings.problems.length === 0 && findWork(observed, findings) === undefined
   );

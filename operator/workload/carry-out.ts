@@ -29,7 +29,7 @@ export interface Findings {
   readonly generation: number;
 }
 
-interface Steps<Action> {
+export interface Steps<Action> {
   readonly quiet: readonly Action[];
   readonly disruptive: Action | undefined;
   readonly roll: Pick<RollPlan, 'gates' | 'skipped'>;

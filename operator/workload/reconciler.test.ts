@@ -13,7 +13,7 @@ import {
   type Workload,
   type WorkloadPlan,
 } from './plan.ts';
-import { reconcileWorkload, type WorkloadKind } from './reconciler.ts';
+import { reconcileWorkload, UNIT_STEPS, type WorkloadKind } from './reconciler.ts';
 import { NO_REFUSALS } from './refusals.ts';
 import { commonStatus, operationNote } from './status.ts';
 import { isServing, type ObservedUnit } from './unit.ts';
@@ -51,6 +51,7 @@ const exampleUnit = (name: string, facts: Partial<ObservedUnit> = {}): ObservedU
 });
 
 const plain: WorkloadKind<typeof live, NameServer, Workload, Plan, UnitAction, Status> = {
+  ...UNIT_STEPS,
   read: (object) => readObject('NameServer', object),
   observe: (object, { metadata, spec }) =>
     Promise.resolve({

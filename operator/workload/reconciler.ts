@@ -21,7 +21,7 @@ import {
   resources,
 } from '../kube/mod.ts';
 import { signedIn } from '../secrets/signed-in.ts';
-import { actionsOf, carryOut, type Findings, reportInvalidSpec } from './carry-out.ts';
+import { actionsOf, carryOut, type Findings, reportInvalidSpec, type Steps } from './carry-out.ts';
 import type { Workload, WorkloadPlan } from './plan.ts';
 import { withPodUser } from './pod-user.ts';
 import type { Refusals } from './refusals.ts';
@@ -54,6 +54,8 @@ export interface ReconcilePass<Live, Manifest, Observed, Plan> {
 
 export interface WorkloadKind<Live, Manifest, Observed, Plan, Action, Status> {
   readonly read: (object: Live) => { readonly manifest: Manifest } | Unusable;
+  /** Whether the operator calls the kind's pods, and so needs their Secrets. */
+  readonly callsPods: boolean;
   readonly observe: (object: Live, manifest: Manifest, context: Context) => Promise<Observed>;
   /** The values that the kind's pod templates take from other objects. */
   readonly referred?: (observed: Observed) => unknown;
@@ -63,26 +65,40 @@ export interface WorkloadKind<Live, Manifest, Observed, Plan, Action, Status> {
     action: Action,
     pass: ReconcilePass<Live, Manifest, Observed, Plan>,
   ) => Promise<Refusals>;
-  readonly statusOf: (
-    facts: Findings & { readonly observed: Observed; readonly plan: Plan },
-  ) => Status;
+  readonly statusOf: (facts: StatusFacts<Observed, Plan>) => Status;
+  /** Whether all pods are ready and have the newest template. */
+  readonly isUpToDate: (facts: StatusFacts<Observed, Plan>) => boolean;
   readonly reportMore?: (
     pass: ReconcilePass<Live, Manifest, Observed, Plan>,
     status: Status,
   ) => void;
-  /** The delay until the next reconcile, if a step that is specific to this kind needs one. */
-  readonly requeueAfterMs?: (plan: Plan) => number | undefined;
-  /** The maximum time between two reconciles, if it differs from the default. */
-  readonly pollMs?: (manifest: Manifest) => number | undefined;
+  /** When the next reconcile is due. */
+  readonly outcome: (status: Status, plan: Plan, manifest: Manifest) => Outcome;
 }
+
+type StatusFacts<Observed, Plan> = Findings & { readonly observed: Observed; readonly plan: Plan };
+
+type UnitsPlan = WorkloadPlan<unknown, unknown>;
+
+interface WithConditions {
+  readonly conditions?: readonly Condition[];
+}
+
+/** The shared steps of the kinds with units, whose pods the operator calls and replaces itself. */
+export const UNIT_STEPS = {
+  callsPods: true,
+  isUpToDate: ({ plan, unsettled, problems }: StatusFacts<unknown, UnitsPlan>): boolean =>
+    plan.isUpToDate && unsettled.length === 0 && problems.length === 0,
+  outcome: (status: WithConditions, plan: UnitsPlan): Outcome => polledOutcome(status, plan),
+};
 
 export async function reconcileWorkload<
   Live extends LiveWorkload<Status>,
   Manifest extends { readonly spec: ImageSpec & SecuritySpec & { readonly pod: PodOptions } },
   Observed extends Pick<Workload, 'keepsPods'>,
   Action extends { readonly kind: string },
-  Plan extends WorkloadPlan<Action, Action>,
-  Status extends { readonly conditions?: readonly Condition[]; readonly renderedBy?: RenderedBy },
+  Plan extends Steps<Action> & Pick<UnitsPlan, 'whyUnstartable'>,
+  Status extends WithConditions & { readonly renderedBy?: RenderedBy },
 >(
   kind: WorkloadKind<Live, Manifest, Observed, Plan, Action, Status>,
   object: Live,
@@ -94,13 +110,16 @@ export async function reconcileWorkload<
     await reportInvalidSpec(object, unsigned, read);
     return {};
   }
-  const context = await signedIn(unsigned, object.metadata.namespace ?? '', read.manifest.spec);
+  const { namespace = '' } = object.metadata;
+  const context = kind.callsPods
+    ? await signedIn(unsigned, namespace, read.manifest.spec)
+    : unsigned;
   const manifest = await withPodUser(withImage(read.manifest, images, context.version), context);
   const seen = await kind.observe(object, manifest, context);
   const rendering = renderingOf(object, context.version, kind.referred?.(seen));
   const observed = { ...seen, keepsPods: keepsPods(object, rendering) };
   const plan = kind.plan(observed, keys);
-  const hold = findStartHold(plan, manifest.spec);
+  const hold = findStartHold(plan.whyUnstartable, manifest.spec);
   if (hold !== undefined) {
     await reportInvalidSpec(object, context, hold);
     return {};
@@ -111,38 +130,40 @@ export async function reconcileWorkload<
     desired: kind.objects(pass),
     act: (action) => kind.act(action, pass),
     statusOf: (findings) => {
-      const { unsettled, problems } = findings;
-      const renderedBy =
-        plan.isUpToDate && unsettled.length === 0 && problems.length === 0
-          ? renderedNote(object, rendering, context.clock.wallMs())
-          : object.status?.renderedBy;
-      return {
-        ...kind.statusOf({ observed, plan: ignoreStuckAfterChange(plan, unsettled), ...findings }),
-        ...(renderedBy !== undefined && { renderedBy }),
+      const facts = {
+        ...findings,
+        observed,
+        plan: ignoreStuckAfterChange(plan, findings.unsettled),
       };
+      const renderedBy = kind.isUpToDate(facts)
+        ? renderedNote(object, rendering, context.clock.wallMs())
+        : object.status?.renderedBy;
+      return { ...kind.statusOf(facts), ...(renderedBy !== undefined && { renderedBy }) };
     },
     reportMore: (after) => kind.reportMore?.(pass, after),
   });
-  if (isBusy(plan)) return { requeueAfterMs: BUSY_MS };
-  const pollMs = kind.pollMs?.(manifest) ?? POLL_MS;
-  const wantedMs = kind.requeueAfterMs?.(plan) ?? outcomeOf(status).requeueAfterMs ?? pollMs;
-  return { requeueAfterMs: Math.min(wantedMs, pollMs) };
+  return kind.outcome(status, plan, manifest);
 }
 
 /** No template changes either, so that a lost pod comes back with the version that can start. */
-function findStartHold(
-  { whyUnstartable }: WorkloadPlan<unknown, unknown>,
-  spec: ImageSpec,
-): Unusable | undefined {
+function findStartHold(whyUnstartable: string | undefined, spec: ImageSpec): Unusable | undefined {
   if (whyUnstartable === undefined || isOldRelease(spec)) return undefined;
-  const [path, message] = [
-    'spec.config',
-    `new pods would not start, so all stay as they are. ${whyUnstartable}`,
-  ];
+  const path = 'spec.config';
+  const message = `new pods would not start, so all stay as they are. ${whyUnstartable}`;
   return { reason: 'InvalidSpec', message: `${path}: ${message}`, problems: [{ path, message }] };
 }
 
-function isBusy(plan: WorkloadPlan<unknown, unknown>): boolean {
+/** `wantedMs` is the delay that a step of the kind needs. `pollMs` is the longest delay. */
+export function polledOutcome(
+  status: WithConditions,
+  plan: UnitsPlan,
+  wantedMs = outcomeOf(status).requeueAfterMs,
+  pollMs = POLL_MS,
+): Outcome {
+  return { requeueAfterMs: isBusy(plan) ? BUSY_MS : Math.min(wantedMs ?? pollMs, pollMs) };
+}
+
+function isBusy(plan: UnitsPlan): boolean {
   const { roll, volumes } = plan;
   const isRolling = roll.outdated.length > 0 || roll.busy.size > 0;
   return actionsOf<unknown>(plan).length > 0 || isRolling || volumes.recreate.size > 0;
@@ -162,11 +183,7 @@ const WORK_MS = 5000;
 /** Processes cannot be watched, so their state, such as a full disk, is polled at this interval. */
 const POLL_MS = 10_000;
 
-export function outcomeOf({
-  conditions = [],
-}: {
-  readonly conditions?: readonly Condition[];
-}): Outcome {
+export function outcomeOf({ conditions = [] }: WithConditions): Outcome {
   const ready = conditions.find(({ type }) => type === 'Ready');
   const isUnderWay = conditions.some(({ type }) => type === 'Reconciling');
   const isAsItShould = ready?.status === 'True' || ready?.reason === 'Suspended';

@@ -7,14 +7,16 @@ export interface Refusals {
   /** Values that a running process refused, by key. */
   readonly settings: ReadonlyMap<string, string>;
   readonly volumes: readonly VolumeProblem[];
+  readonly routes: readonly RouteTrouble[];
 }
 
-export const NO_REFUSALS: Refusals = { settings: new Map(), volumes: [] };
+export const NO_REFUSALS: Refusals = { settings: new Map(), volumes: [], routes: [] };
 
 export function allRefusals(some: readonly Refusals[]): Refusals {
   return {
     settings: new Map(some.flatMap(({ settings }) => [...settings])),
     volumes: some.flatMap(({ volumes }) => volumes),
+    routes: some.flatMap(({ routes }) => routes),
   };
 }
 
@@ -23,6 +25,9 @@ export interface ApiProblem {
   readonly reason: StalledReason;
   readonly message: string;
 }
+
+/** Why a route does not work. A route without a `reason` is only waiting. */
+export type RouteTrouble = ApiProblem | { readonly message: string };
 
 /** Returns undefined if a retry may solve the error. */
 export function findApiProblem(error: unknown, what: string): ApiProblem | undefined {

@@ -14,7 +14,7 @@ import {
   sweep,
 } from '../kube/mod.ts';
 import { type AddOnCondition, currentConditions, wordsOf } from './add-on-conditions.ts';
-import { type ApiProblem, findApiProblem } from './refusals.ts';
+import { findApiProblem, type RouteTrouble } from './refusals.ts';
 import type { ServedKinds } from './served-kinds.ts';
 
 export interface Routing {
@@ -22,9 +22,6 @@ export interface Routing {
   readonly served: ServedKinds;
   readonly context: Context;
 }
-
-/** Why a route does not work. A route without a `reason` is only waiting. */
-export type RouteTrouble = ApiProblem | { readonly message: string };
 
 interface LiveRoute extends KubeObject {
   readonly status?: {

@@ -97,14 +97,16 @@ describe('a claim', () => {
 });
 
 test('refusals of several steps are combined', () => {
-  const one = { settings: new Map([['a', 'no']]), volumes: [] };
+  const one = { settings: new Map([['a', 'no']]), volumes: [], routes: [] };
   const volumes = [{ reason: 'Lost', message: '' } as const];
-  expect(allRefusals([one, { settings: new Map([['b', 'no']]), volumes }])).toEqual({
+  const routes = [{ message: 'it waits' }];
+  expect(allRefusals([one, { settings: new Map([['b', 'no']]), volumes, routes }])).toEqual({
     settings: new Map([
       ['a', 'no'],
       ['b', 'no'],
     ]),
     volumes,
+    routes,
   });
 });
 

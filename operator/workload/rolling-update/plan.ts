@@ -121,7 +121,7 @@ export function planRoll(units: readonly RollUnit[], options: RollOptions): Roll
 }
 
 /** Ignores a stuck pod right after a change, because the change may repair the pod. */
-export function ignoreStuckAfterChange<Plan extends { readonly roll: RollPlan }>(
+export function ignoreStuckAfterChange<Plan extends { readonly roll: Partial<RollPlan> }>(
   plan: Plan,
   unsettled: readonly string[],
 ): Plan {

@@ -25,7 +25,7 @@ const schema: Schema<typeof options> = {
 const keys = keyTable(schema);
 const component = 'nameserver';
 const noFindings = {
-  refusals: { settings: new Map(), volumes: [] },
+  refusals: { settings: new Map(), volumes: [], routes: [] },
   problems: [],
   unsettled: [],
   generation: 1,

@@ -7,7 +7,7 @@ import {
   topicKind,
 } from '../../client/mod.ts';
 import { contentsOf, offsetsByTopic } from './answers.ts';
-import { readersOf, storedIn } from './consumer-lag.ts';
+import { readersOf, storedIn } from './drain.ts';
 import type { Inventory, TopicContents } from './facts.ts';
 import { inBatches } from './in-batches.ts';
 

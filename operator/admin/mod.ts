@@ -1,6 +1,6 @@
 export { generationOf, type SiteGroup, UPLOAD_OVERDUE_MS } from '../../admin/mod.ts';
 export { CALLS, type ClusterAccess } from './cluster-access.ts';
-export { readersOf, storedIn, unclaimedIn, unreadBy, unreadInLight } from './consumer-lag.ts';
+export { drain, readersOf, storedIn, type Unread } from './drain.ts';
 export type {
   BrokerFacts,
   BrokerSite,

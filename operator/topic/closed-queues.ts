@@ -2,26 +2,13 @@
  * Decides when queues that are closed for writing may be removed: all messages are read, and every
  * producer has had time to notice. Pure.
  */
-import {
-  type Found,
-  readersOf,
-  type TopicContents,
-  unclaimedIn,
-  unreadBy,
-  unreadInLight,
-} from '../admin/mod.ts';
+import { drain, type Found, readersOf, type TopicContents } from '../admin/mod.ts';
 
-/** The consumer groups that have read the topic on any broker. All must read the remaining messages. */
-export function consumerGroupsOf(contents: Iterable<Found<TopicContents>>): string[] {
-  const queues = [...contents].flatMap((found) => (typeof found === 'object' ? found.queues : []));
-  return [...readersOf(queues)].toSorted();
-}
+/** The topic's contents on each broker group, by group name. */
+export type Contents = ReadonlyMap<string, Found<TopicContents>>;
 
 /** The brokers that did not answer, apart from `except`. They may know further readers of the topic. */
-export function brokersWithoutAnswer(
-  contents: ReadonlyMap<string, Found<TopicContents>>,
-  ...except: readonly string[]
-): string[] {
+export function brokersWithoutAnswer(contents: Contents, ...except: readonly string[]): string[] {
   return [...contents]
     .filter(([broker, found]) => found === undefined && !except.includes(broker))
     .map(([broker]) => `${broker} does not say who reads the topic`);
@@ -30,62 +17,45 @@ export function brokersWithoutAnswer(
 /** Whether the status may show the name and the lag of this consumer group. */
 export type IsShown = ((group: string) => boolean) | undefined;
 
-interface Place {
-  /** The broker group. */
-  readonly broker: string;
-  readonly fromQueue: number;
-  readonly isShown?: IsShown;
-}
-
-/** The unread queues of a broker, each described for a person. */
+/**
+ * What is unread in the queues of a broker group from `fromQueue` on, each described for a person.
+ * Every consumer group that has read the topic on any broker must read these queues.
+ */
 export function unreadOf(
-  { broker, fromQueue, isShown }: Place,
-  contents: Found<TopicContents>,
-  readers: readonly string[],
-  ofAllBrokers: readonly Found<TopicContents>[] = [],
+  broker: string,
+  fromQueue: number,
+  contents: Contents,
+  isShown?: IsShown,
 ): string[] {
-  if (typeof contents !== 'object') return [`${broker} does not say what is in its queues`];
-  // Check lite topics only if all queues are removed, because they go away with the last queue.
-  const light =
-    fromQueue === 0 ? unreadLiteTopics({ broker, isShown }, contents, ofAllBrokers) : [];
-  if (readers.length === 0 && unclaimedIn(contents) === 0) return light;
-  return contents.queues
-    .filter(({ queueId }) => queueId >= fromQueue)
-    .flatMap((queue) => {
-      const { queueId, offsetMin, offsetMax } = queue;
-      if (offsetMax <= offsetMin) return [];
-      const place = `queue ${queueId} of ${broker}`;
-      if (contents.isCompacted === true) {
-        return [
-          `${place} is compacted and its keys would be lost: keep it, or move to a new topic`,
-        ];
-      }
-      if (readers.length === 0) {
-        return [`nobody has read the ${offsetMax - offsetMin} messages in ${place}`];
-      }
-      return readers.flatMap((group) => {
-        const left = unreadBy(group, queue);
-        return left > 0 ? [`${lagOf(group, left, isShown)} to read in ${place}`] : [];
-      });
-    })
-    .concat(light);
-}
-
-function unreadLiteTopics(
-  { broker, isShown }: Omit<Place, 'fromQueue'>,
-  { light }: TopicContents,
-  ofAllBrokers: readonly Found<TopicContents>[],
-): string[] {
-  if (light === undefined) return [];
-  const elsewhere = ofAllBrokers.flatMap((it) => (typeof it === 'object' && it.light) || []);
-  const place = `lite topics of ${broker}`;
-  return [
+  const own = contents.get(broker);
+  if (typeof own !== 'object') return [`${broker} does not say what is in its queues`];
+  const all = [...contents.values()].filter((found) => typeof found === 'object');
+  const readers = [...readersOf(all.flatMap(({ queues }) => queues))].toSorted();
+  const elsewhere = all.flatMap(({ light }) => light ?? []);
+  const { lags, neverRead, lightLags, lightNeverRead } = drain(own, readers, elsewhere);
+  const lite = `lite topics of ${broker}`;
+  const inLite = [
     ...Array.from(
-      unreadInLight(light, elsewhere),
-      ([group, left]) => `${lagOf(group, left, isShown)} to read in ${place}`,
+      lightLags,
+      ([group, left]) => `${lagOf(group, left, isShown)} to read in ${lite}`,
     ),
-    ...(light.unclaimed > 0 ? [`nobody has read ${light.unclaimed} messages in ${place}`] : []),
+    ...(lightNeverRead > 0 ? [`nobody has read ${lightNeverRead} messages in ${lite}`] : []),
   ];
+  const lagsByQueue = Map.groupBy(lags, ({ queueId }) => queueId);
+  const isNeeded = readers.length > 0 || neverRead > 0;
+  const inQueues = own.queues.flatMap(({ queueId, offsetMin, offsetMax }) => {
+    if (!isNeeded || queueId < fromQueue || offsetMax <= offsetMin) return [];
+    const place = `queue ${queueId} of ${broker}`;
+    if (own.isCompacted === true) {
+      return [`${place} is compacted and its keys would be lost: keep it, or move to a new topic`];
+    }
+    if (neverRead > 0) return [`nobody has read the ${offsetMax - offsetMin} messages in ${place}`];
+    return (lagsByQueue.get(queueId) ?? []).map(
+      ({ group, messages }) => `${lagOf(group, messages, isShown)} to read in ${place}`,
+    );
+  });
+  // Lite topics count only if all queues are removed, because they go away with the last queue.
+  return fromQueue === 0 ? [...inQueues, ...inLite] : inQueues;
 }
 
 function lagOf(group: string, left: number, isShown: IsShown): string {

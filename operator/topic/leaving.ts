@@ -11,14 +11,14 @@
  * at the last reconcile is not deleted.
  */
 import type { TopicStatus } from '../../manifest/mod.ts';
-import type { Found, TopicContents, TopicSettings } from '../admin/mod.ts';
+import type { TopicSettings } from '../admin/mod.ts';
 import { timeText } from '../kube/mod.ts';
 import type { EntityAction } from '../topics-and-groups/actions.ts';
 import type { BrokerView } from '../topics-and-groups/observe.ts';
 import {
   brokersWithoutAnswer,
+  type Contents,
   closedSinceMs,
-  consumerGroupsOf,
   type IsShown,
   isSettled,
   unreadOf,
@@ -45,7 +45,7 @@ export interface LeavingFacts {
   /** Broker groups that got the topic and that the spec no longer names. */
   readonly brokers: readonly LeavingBroker[];
   /** The topic's contents on all broker groups. A group that stays may know further readers. */
-  readonly contents: ReadonlyMap<string, Found<TopicContents>>;
+  readonly contents: Contents;
   readonly before: readonly Leaving[];
   readonly nowMs: number;
   readonly isShown?: IsShown;
@@ -130,11 +130,8 @@ function reading(
   const closed = { name: group, step: 'Reading', since: timeText(nowMs) } as const;
   if (found.perm !== READ) return { put: { ...found, perm: READ }, left: closed };
   const sinceMs = closedSinceMs(was?.step === 'Reading' ? was.since : undefined, nowMs);
-  const readers = consumerGroupsOf(contents.values());
   const blockers = [
-    ...unreadOf({ broker: group, fromQueue: 0, isShown }, contents.get(group), readers, [
-      ...contents.values(),
-    ]),
+    ...unreadOf(group, 0, contents, isShown),
     ...brokersWithoutAnswer(contents, group),
   ].slice(0, BLOCKERS_MAX);
   if (blockers.length === 0 && isSettled(sinceMs, nowMs)) {

@@ -9,13 +9,13 @@
  * because it may run older brokers, and because it knows the broker groups that are in no route.
  */
 import type { TopicStatus } from '../../manifest/mod.ts';
-import type { Found, TopicContents, TopicSettings } from '../admin/mod.ts';
+import type { TopicSettings } from '../admin/mod.ts';
 import { timeText } from '../kube/mod.ts';
 import type { BrokerView } from '../topics-and-groups/observe.ts';
 import {
   brokersWithoutAnswer,
+  type Contents,
   closedSinceMs,
-  consumerGroupsOf,
   type IsShown,
   isSettled,
   unreadOf,
@@ -28,8 +28,7 @@ const SHOWN_QUEUES_MAX = 1024;
 export interface ShrinkFacts {
   readonly wanted: TopicSettings;
   readonly brokers: readonly BrokerView<TopicSettings>[];
-  /** The topic's contents on each broker group, by group name. */
-  readonly contents: ReadonlyMap<string, Found<TopicContents>>;
+  readonly contents: Contents;
   readonly before: TopicStatus['shrink'];
   readonly nowMs: number;
   readonly isShown?: IsShown;
@@ -61,12 +60,10 @@ export function planShrink(facts: ShrinkFacts): Shrink {
     ({ found }) => typeof found === 'object' && found.writeQueues <= wanted.writeQueues,
   );
   const sinceMs = isClosed ? closedSinceMs(before?.since, nowMs) : nowMs;
-  const readers = consumerGroupsOf(contents.values());
   const unheard = brokersWithoutAnswer(contents, ...large.map(({ group }) => group));
   const blockers = new Map(
     large.map(({ group }) => {
-      const place = { broker: group, fromQueue: wanted.readQueues, isShown: facts.isShown };
-      const unread = unreadOf(place, contents.get(group), readers);
+      const unread = unreadOf(group, wanted.readQueues, contents, facts.isShown);
       return [group, [...unread, ...unheard]] as const;
     }),
   );

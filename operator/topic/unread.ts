@@ -5,7 +5,7 @@ import type { Seen } from '../topics-and-groups/observe.ts';
 import { isEnding } from '../topics-and-groups/removal.ts';
 import { whyForeign } from '../topics-and-groups/scope.ts';
 import { approvalCommand, isApproved } from '../workload/approvals.ts';
-import { consumerGroupsOf, unreadOf } from './closed-queues.ts';
+import { unreadOf } from './closed-queues.ts';
 import { contentsOf, type LiveTopic } from './observe.ts';
 
 const NAMED_MAX = 5;
@@ -22,12 +22,9 @@ export async function withUnread(
   if (!isDeleted || isApproved(step, metadata)) return seen;
   const holders = observed.brokers.filter(({ found }) => found !== 'none');
   const contents = await contentsOf(holders, topic, context);
-  const all = [...contents.values()];
   const isShown = (group: string) => whyForeign(scope, group) === undefined;
   const present = [...contents].filter(([, found]) => found !== 'none');
-  const unread = present.flatMap(([broker, found]) =>
-    unreadOf({ broker, fromQueue: 0, isShown }, found, consumerGroupsOf(all), all),
-  );
+  const unread = present.flatMap(([broker]) => unreadOf(broker, 0, contents, isShown));
   if (unread.length === 0) return seen;
   const named = [...unread.slice(0, NAMED_MAX), ...(unread.length > NAMED_MAX ? ['…'] : [])];
   const command = approvalCommand(step, metadata, kind);

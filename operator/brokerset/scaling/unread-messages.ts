@@ -3,14 +3,13 @@
  * unknown does not mean empty. Pure.
  */
 import {
+  drain,
   type Inventory,
   type PendingMessages,
   readersOf,
   storedIn,
   type TopicContents,
-  unclaimedIn,
-  unreadBy,
-  unreadInLight,
+  type Unread,
 } from '../../admin/mod.ts';
 
 export interface Blocker {
@@ -44,7 +43,7 @@ export function blockersOf(
   const { popped } = pending;
   const blockers = contents
     .filter(({ topic }) => !own.includes(topic) && !(popped !== undefined && describesPops(topic)))
-    .flatMap((topic) => [...blockersOfTopic(topic, options), ...blockersOfLight(topic, options)])
+    .flatMap((topic) => blockersOfTopic(topic, options))
     .concat(blockersOfPending(pending))
     .sort((left, right) => right.messages - left.messages);
   // `popped` includes unread messages, which other blockers count. So list it only if there are none.
@@ -86,52 +85,44 @@ export function blockersOfPending({
 }
 
 function blockersOfTopic(topic: TopicContents, options: EmptinessOptions): Blocker[] {
-  const what = `of "${topic.topic}"`;
-  const elsewhere = (options.others ?? []).flatMap((it) => [
-    ...(it.readers.get(topic.topic) ?? []),
-  ]);
+  const { others = [] } = options;
   const own = [...readersOf(topic.queues)].filter((it) => !topic.deletedReaders?.includes(it));
-  const readers = new Set([...own, ...elsewhere]);
-  // A group with offsets is judged by those, not by its pulls: other broadcasting members may lag.
-  const lags = new Map(
-    [...(topic.unpulled ?? [])].filter(([group, count]) => count > 0 && !readers.has(group)),
-  );
-  const unclaimedMessages = readers.size === 0 ? neverRead(topic) : 0;
-  for (const queue of topic.queues) {
-    for (const group of readers) {
-      const lag = unreadBy(group, queue);
-      if (lag > 0) lags.set(group, (lags.get(group) ?? 0) + lag);
-    }
-  }
-  const blockers = Array.from(lags, ([group, messages]) => {
-    return { messages, what, why: `group ${group} has not read them` };
-  });
-  const why = whyUnclaimedCount(topic, options);
-  if (unclaimedMessages === 0 || why === undefined) return blockers;
-  return [...blockers, { messages: unclaimedMessages, what, why }];
+  const theirs = others.flatMap((it) => [...(it.readers.get(topic.topic) ?? [])]);
+  const elsewhere = others.flatMap((it) => it.light.filter((one) => one.topic === topic.topic));
+  const unread = drain(topic, [...new Set([...own, ...theirs])], elsewhere);
+  return [
+    ...blockersOfQueues(topic, unread, options),
+    ...blockersOfLight(topic, unread, elsewhere, options),
+  ];
 }
 
-/** Counts the messages that were never read. Messages that a deleted group has read count as read. */
-function neverRead(topic: TopicContents): number {
-  return (topic.deletedReaders ?? [])
-    .map((group) => topic.queues.reduce((sum, queue) => sum + unreadBy(group, queue), 0))
-    .reduce((least, unread) => Math.min(least, unread), unclaimedIn(topic));
+function blockersOfQueues(
+  topic: TopicContents,
+  { lags, unpulled, neverRead }: Unread,
+  options: EmptinessOptions,
+): Blocker[] {
+  const what = `of "${topic.topic}"`;
+  const sums = new Map(unpulled);
+  for (const { group, messages } of lags) sums.set(group, (sums.get(group) ?? 0) + messages);
+  const blockers = blockersOfLags(sums, what);
+  const why = whyUnclaimedCount(topic, options);
+  if (neverRead === 0 || why === undefined) return blockers;
+  return [...blockers, { messages: neverRead, what, why }];
 }
 
 function blockersOfLight(
   { light, queues, topic }: TopicContents,
-  { others = [], unclaimed }: EmptinessOptions,
+  { lightLags, lightNeverRead }: Unread,
+  elsewhere: Inventory['light'],
+  { unclaimed }: EmptinessOptions,
 ): Blocker[] {
   if (light === undefined) return [];
   const what = topic === '%LMQ%' ? 'of light queues' : `in lite topics of "${topic}"`;
-  const elsewhere = others.flatMap((it) => it.light.filter((one) => one.topic === topic));
-  const blockers = Array.from(unreadInLight(light, elsewhere), ([group, messages]) => {
-    return { messages, what, why: `group ${group} has not read them` };
-  });
+  const blockers = blockersOfLags(lightLags, what);
   if (unclaimed === 'Ignore') return blockers;
-  if (light.unclaimed > 0) {
+  if (lightNeverRead > 0) {
     const why = `nobody has read them; ${EXPIRING}`;
-    return [...blockers, { messages: light.unclaimed, what, why }];
+    return [...blockers, { messages: lightNeverRead, what, why }];
   }
   const isCompared = elsewhere.every(
     (one) => one.queues !== undefined && light.queues !== undefined,
@@ -141,6 +132,12 @@ function blockersOfLight(
   const why =
     'a broker cannot list their readers; when all consumers have caught up, set drain.noSubscriberTopics to Ignore';
   return [{ messages, what, why }];
+}
+
+function blockersOfLags(lags: ReadonlyMap<string, number>, what: string): Blocker[] {
+  return Array.from(lags, ([group, messages]) => {
+    return { messages, what, why: `group ${group} has not read them` };
+  });
 }
 
 /** Explains why never-read messages block the removal; undefined if they do not block it. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readersOf, unreadBy } from './consumer-lag.ts';
+import { drain, readersOf } from './drain.ts';
 
 const queue = (offsets: Readonly<Record<string, number>>, offsetMin = 0, offsetMax = 10) => ({
   queueId: 0,
@@ -22,5 +22,6 @@ test.each([
   ['nothing, where it is at the end', queue({ billing: 10 }), 0],
   ['nothing, where it is beyond the end', queue({ billing: 12 }), 0],
 ])('a reader has still to read %s', (_name, contents, unread) => {
-  expect(unreadBy('billing', contents)).toBe(unread);
+  const { lags } = drain({ topic: 'orders', kind: 'user', queues: [contents] }, ['billing'], []);
+  expect(lags).toEqual(unread > 0 ? [{ group: 'billing', queueId: 0, messages: unread }] : []);
 });

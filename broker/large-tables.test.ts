@@ -1,16 +1,17 @@
 /** With many topics, groups and clients, routine work must not visit them all in one step. */
 import { expect, test, vi } from 'vitest';
-import { MetricsRegistry, PageBuffer, writeMetrics } from '../metrics/mod.ts';
+import { type MetricsRegistry, PageBuffer, writeMetrics } from '../metrics/mod.ts';
 import { orderInfo, orderInfoTable } from '../protocol/bodies/mod.ts';
 import { popRetryTopic, popRetryTopicV1 } from '../protocol/mod.ts';
-import type { RemotingServer, ServerConnection } from '../remoting/mod.ts';
+import type { ServerConnection } from '../remoting/mod.ts';
 import { endOfTurn, readText, sleep } from '../runtime/mod.ts';
 import { simulated } from '../simulation/mod.ts';
 import { brokerConfig, STORE } from '../test/fakes/broker-world.ts';
 import type { Joining } from './clients/consumers.ts';
-import { type BrokerParts, openParts } from './composition/components.ts';
-import { forgetTopic } from './composition/deletions.ts';
-import { observe } from './composition/gauges.ts';
+import { forgetTopic } from './kernel/deletions.ts';
+import type { Kernel } from './kernel/kernel.ts';
+import { openBroker } from './main.ts';
+import { openPop } from './pop/feature.ts';
 import type { GroupQueue } from './pop/state.ts';
 import { newTopic } from './topics/topic-config.ts';
 
@@ -18,34 +19,24 @@ const COUNT = 600;
 const nothing = (): void => undefined;
 
 /** A broker that is not started. Each of its topics has a message, a group and a client. */
-function withTables(body: (parts: BrokerParts) => void | Promise<void>): Promise<void> {
+function withTables(body: (kernel: Kernel) => void | Promise<void>): Promise<void> {
   return simulated(1, async (runtime) => {
-    const parts = await openParts(runtime, brokerConfig(['timerWheelEnable=false']), {
-      registry: new MetricsRegistry(),
-      schedule: nothing,
-      dropTopic: () => undefined,
-      membershipPorts: {
-        onMaster: nothing,
-        onCutOff: nothing,
-        isListed: () => true,
-      },
-    });
-    observe(parts, { counts: { connections: 0, malformedFrames: 0 } } as RemotingServer);
-    for (let at = 0; at < COUNT; at++) addUser(parts, `t${at}`, `g${at}`);
-    await body(parts);
-    await parts.store.close();
+    const kernel = await openBroker(runtime, brokerConfig(['timerWheelEnable=false']), {});
+    for (let at = 0; at < COUNT; at++) addUser(kernel, `t${at}`, `g${at}`);
+    await body(kernel);
+    await kernel.store.close();
   });
 }
 
-function addUser(parts: BrokerParts, topic: string, group: string): void {
-  parts.storing.sent.sent(parts.tables.topics.create(newTopic(topic, 1)), 100, false);
-  parts.tables.groups.find(group);
-  parts.tables.offsets.commit(topic, group, 0, 0);
-  parts.delivered.pulled(topic, group, { messages: 1, bytes: 100 });
+function addUser(kernel: Kernel, topic: string, group: string): void {
+  kernel.sent.sent(kernel.topics.create(newTopic(topic, 1)), 100, false);
+  kernel.groups.find(group);
+  kernel.offsets.commit(topic, group, 0, 0);
+  kernel.delivered.pulled(topic, group, { messages: 1, bytes: 100 });
   const connection = { notify: nothing } as unknown as ServerConnection;
   const member = { clientId: group, connection, language: 0, version: 400, seenMs: 0 };
-  parts.clients.consumers.join({ group } as Joining, member);
-  parts.clients.producers.join(group, member);
+  kernel.consumers.join({ group } as Joining, member);
+  kernel.producers.join(group, member);
 }
 
 /** Counts how often a property of the objects is read. */
@@ -65,7 +56,7 @@ class Reads {
 }
 
 /** Scrapes one metric. Returns the most work between two points at which the scrape can pause. */
-function longestStep({ registry }: BrokerParts, metric: string, workSoFar: () => number): number {
+function longestStep({ registry }: Kernel, metric: string, workSoFar: () => number): number {
   const families = [...registry.families()].filter(({ name }) => name === metric);
   const one = { labels: {}, families: () => families } as unknown as MetricsRegistry;
   const work = Array.from(writeMetrics(one, new PageBuffer()), workSoFar);
@@ -74,25 +65,21 @@ function longestStep({ registry }: BrokerParts, metric: string, workSoFar: () =>
   return Math.max(...work.map((sum, at) => sum - (work[at - 1] ?? 0)));
 }
 
-const membersOf = ({ clients: { consumers } }: BrokerParts) =>
+const membersOf = ({ consumers }: Kernel) =>
   [...consumers.all()].flatMap(({ members }) => [...members.values()]);
-const sizesOf = ({ metrics }: BrokerParts) =>
+const sizesOf = ({ metrics }: Kernel) =>
   Array.from(metrics.rocketmq_message_size.read(), ({ series }) => series);
 
-test.each<[string, (parts: BrokerParts) => Iterable<object>, string]>([
+test.each<[string, (kernel: Kernel) => Iterable<object>, string]>([
   ['rocketmq_throughput_in_total', sizesOf, 'sum'],
   ['rocketmq_throughput_out_total', ({ delivered }) => delivered.all(), 'bytes'],
   ['rocketmq_producer_connections', membersOf, 'language'],
   ['rocketmq_consumer_connections', membersOf, 'language'],
-  [
-    'gantry_consumer_lag_groups_left_out',
-    ({ clients }) => clients.consumers.all(),
-    'subscriptions',
-  ],
+  ['gantry_consumer_lag_groups_left_out', ({ consumers }) => consumers.all(), 'subscriptions'],
 ])('a scrape of %s can pause after each value that it reads', (metric, objectsOf, property) =>
-  withTables((parts) => {
-    const reads = new Reads(objectsOf(parts), property);
-    expect(longestStep(parts, metric, () => reads.count)).toBe(1);
+  withTables((kernel) => {
+    const reads = new Reads(objectsOf(kernel), property);
+    expect(longestStep(kernel, metric, () => reads.count)).toBe(1);
   }),
 );
 
@@ -101,16 +88,16 @@ test.each([
   'rocketmq_consumer_inflight_messages',
   'gantry_consumer_lag_groups_left_out',
 ])('a scrape of %s can pause after each group, also if it is not shown', (metric) =>
-  withTables((parts) => {
-    for (const { connection } of membersOf(parts)) parts.clients.consumers.disconnect(connection);
-    const { mock } = vi.spyOn(parts.tables.offsets, 'topicsOf');
-    expect(longestStep(parts, metric, () => mock.calls.length)).toBe(1);
+  withTables((kernel) => {
+    for (const { connection } of membersOf(kernel)) kernel.consumers.disconnect(connection);
+    const { mock } = vi.spyOn(kernel.offsets, 'topicsOf');
+    expect(longestStep(kernel, metric, () => mock.calls.length)).toBe(1);
   }),
 );
 
 test('the deletion of a topic finds its POP retry topics without a look at other topics or groups', () =>
-  withTables((parts) => {
-    const { groups, offsets, topics } = parts.tables;
+  withTables((kernel) => {
+    const { groups, offsets, topics } = kernel;
     for (const group of ['a_b', 'g3_t_1']) groups.find(group);
     offsets.commit('t_1', 'deleted', 0, 0);
     const gone = [
@@ -134,14 +121,15 @@ test('the deletion of a topic finds its POP retry topics without a look at other
     const lookups = vi.spyOn(topics, 'find');
     const scans = vi.spyOn(offsets.toBody().offsetTable, 'keys');
     topics.remove(topic.name);
-    forgetTopic(parts, topic);
+    forgetTopic(kernel, topic);
     expect(hashes.count + lookups.mock.calls.length).toBeLessThan(50);
     expect(scans).not.toHaveBeenCalled();
     expect([...gone, ...kept].filter((name) => topics.find(name))).toEqual(kept);
   }));
 
 test('order locks are saved a few in each turn, in the format of RocketMQ', () =>
-  withTables(async ({ runtime, tables: { metadata, orders } }) => {
+  withTables(async ({ features, metadata, runtime }) => {
+    const { orders } = features.require(openPop).pop.parts;
     const { clock } = runtime;
     const locks = Array.from({ length: 5000 }, () => orderInfo.fallback());
     for (const [at, lock] of locks.entries()) {

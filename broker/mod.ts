@@ -18,9 +18,10 @@ export {
   stateOf,
 } from './failover/controller-registration.ts';
 export { Controllers } from './failover/controllers.ts';
+export { FAST_PORT_BELOW } from './kernel/server.ts';
 export { KeyFile, makeKeyLine } from './keys/key-file.ts';
 export { PasswordKeys } from './keys/password-keys.ts';
-export { type Broker, type BrokerOptions, FAST_PORT_BELOW, startBroker } from './main.ts';
+export { type Broker, type BrokerOptions, startBroker } from './main.ts';
 export { peersOf } from './options/dledger.ts';
 export { inSyncMinOf } from './options/implied-copies.ts';
 export { logFoldersOf } from './options/storing.ts';

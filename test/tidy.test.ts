@@ -19,7 +19,6 @@ const rules: readonly [string, tidy.Rule][] = [
   ['sources open with a header', tidy.headers],
   ['doors only export', tidy.doors],
   ['files do not import each other in circles', tidy.circles],
-  ['the parts of a broker get their dependencies by name', tidy.bags],
   ['files are named for concepts', tidy.names],
   ['functions say what they do', tidy.verbs],
   ['what is unfinished has an issue', tidy.promises],

@@ -14,18 +14,17 @@ export interface ActingHandlerParts {
   readonly role: Pick<BrokerRole, 'isMaster'>;
   readonly replication: Replication<ConfiguredRoles>;
   readonly config: Pick<BrokerConfig, 'brokerName' | 'enableSlaveActingMaster'>;
-  /** The default handler. It gets the requests that do not come from a returning master. */
-  readonly ordinary: Pick<Handlers<typeof brokerRequests>, 'EXCHANGE_BROKER_HA_INFO'>;
   readonly master: MasterSide;
   readonly slave: SlaveSide;
 }
 
-type Names = 'EXCHANGE_BROKER_HA_INFO' | 'TAKE_SLAVE_PROGRESS';
+type AllHandlers = Handlers<typeof brokerRequests>;
 
-export function actingHandlers(
-  parts: ActingHandlerParts,
-): Pick<Handlers<typeof brokerRequests>, Names> {
-  const { config, master, ordinary, replication, role, slave } = parts;
+/** Answers a returning master. Other callers get the `ordinary` answer. */
+export function withReturningMaster(
+  { config, replication, role, slave }: ActingHandlerParts,
+  ordinary: AllHandlers,
+): Partial<AllHandlers> {
   return {
     EXCHANGE_BROKER_HA_INFO: (request) => {
       const { brokerName, masterAddress, masterHaAddress, startMs } = request.header;
@@ -44,7 +43,15 @@ export function actingHandlers(
         header: { isHandedOver, hasOnlyCopy: replication.follower.lackingMaster !== undefined },
       };
     },
+  };
+}
 
+export function progressHandlers({
+  master,
+  replication,
+  role,
+}: ActingHandlerParts): Partial<AllHandlers> {
+  return {
     TAKE_SLAVE_PROGRESS: ({ header, body }) => {
       if (!role.isMaster) {
         throw new Failure(

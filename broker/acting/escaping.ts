@@ -11,13 +11,13 @@ import { type ConsumeQueue, QueueEntries, type QueueStore } from '../../store/mo
 import type { BrokerConfig } from '../config.ts';
 import type { DelayProgress } from '../delays/delay-progress.ts';
 import { delayLevelsOf, dueTimeOf } from '../options/delay-levels.ts';
+import type { Escapes } from '../storing/escapes.ts';
 import type { DueWalk } from '../timers/due-walk.ts';
 import type { Timers } from '../timers/timers.ts';
 import { ageOf, type HalfMessage } from '../transactions/half-messages.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import { findUnnotedCommit } from '../transactions/unnoted-commit.ts';
 import type { EscapeSender } from './escape-sender.ts';
-import type { Escapes } from './escapes.ts';
 
 const HELD_MAX = 10_000;
 /** Messages per step. The limit applies to each delay level, to timers and to transactions. */

@@ -22,8 +22,8 @@ import type { LostOffsets } from '../offsets/lost-offsets.ts';
 import type { ConfiguredRoles } from '../replication/configured-roles.ts';
 import type { Replication } from '../replication/replication.ts';
 import type { Admission } from '../storing/admission.ts';
+import type { TakenEscapes } from '../storing/escapes.ts';
 import type { Topics } from '../topics/topics.ts';
-import type { TakenEscapes } from './escapes.ts';
 import type { Members } from './members.ts';
 import type { LightOffsets } from './slave-commits.ts';
 
@@ -46,7 +46,7 @@ export interface MasterSideParts {
   readonly topics: Topics;
   readonly groups: SubscriptionGroups;
   readonly offsets: ConsumerOffsets;
-  readonly lightOffsets: LightOffsets;
+  readonly lightOffsets: LightOffsets | undefined;
   readonly lostOffsets: Pick<LostOffsets, 'commitFromSlave'>;
   readonly journal: Pick<MetadataJournal, 'flush' | 'position'>;
   readonly replication: Replication<ConfiguredRoles>;
@@ -105,7 +105,7 @@ export class MasterSide implements OffsetWatcher {
       throw new Failure('SystemBusy', 'Cannot take the progress: the slave must catch up first');
     }
     for (const commit of progress.commits) {
-      if (lightOffsets.isQueue(halvesOf(commit.key)[0])) lightOffsets.takeFromSlave(commit);
+      if (lightOffsets?.isQueue(halvesOf(commit.key)[0])) lightOffsets.takeFromSlave(commit);
       else this.#takeCommit(commit);
     }
     // Write the commits to the log before answering the slave.

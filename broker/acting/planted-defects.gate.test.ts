@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { live } from '../../simulation/life/acting-master.ts';
 import { replace } from '../../test/planted-defects.ts';
-import { TakenEscapes } from './escapes.ts';
+import { TakenEscapes } from '../storing/escapes.ts';
 import { SlaveCommits } from './slave-commits.ts';
 
 const SEEDS_MAX = 40;

@@ -28,7 +28,7 @@ interface Outdated {
 
 export class SlaveCommits implements OffsetWatcher {
   readonly #offsets: ConsumerOffsets;
-  readonly #light: Pick<LightOffsets, 'isQueue'>;
+  readonly #light: Pick<LightOffsets, 'isQueue'> | undefined;
   readonly #onChange: () => void;
   readonly #commits = new Map<string, Map<number, SlaveCommit>>();
   readonly #outdated = new Map<string, Map<number, Outdated>>();
@@ -36,7 +36,7 @@ export class SlaveCommits implements OffsetWatcher {
 
   constructor(
     offsets: ConsumerOffsets,
-    light: Pick<LightOffsets, 'isQueue'>,
+    light: Pick<LightOffsets, 'isQueue'> | undefined,
     onChange: () => void,
   ) {
     this.#light = light;
@@ -102,7 +102,7 @@ export class SlaveCommits implements OffsetWatcher {
     for (const { key, offset, queueId } of sent) {
       // Skip a commit that is already copied back from the master. Light queues are never copied back.
       const known = this.#commits.get(key)?.get(queueId);
-      if (known === undefined || this.#light.isQueue(halvesOf(key)[0])) continue;
+      if (known === undefined || this.#light?.isQueue(halvesOf(key)[0])) continue;
       const queues = this.#outdated.get(key) ?? new Map<number, Outdated>();
       const from = queues.get(queueId)?.from ?? known.masterOffset ?? -1;
       this.#outdated.set(key, queues.set(queueId, { from, end: offset }));
@@ -118,7 +118,7 @@ export class SlaveCommits implements OffsetWatcher {
 
   restore(commit: SlaveCommit): void {
     this.#put(commit);
-    if (this.#light.isQueue(halvesOf(commit.key)[0])) return;
+    if (this.#light?.isQueue(halvesOf(commit.key)[0])) return;
     this.#isRestoring = true;
     this.#offsets.commit(...halvesOf(commit.key), commit.queueId, commit.offset);
     this.#isRestoring = false;

@@ -21,10 +21,10 @@ import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import type { PopService } from '../pop/pop-service.ts';
 import type { ConfiguredRoles } from '../replication/configured-roles.ts';
 import type { Replication } from '../replication/replication.ts';
+import { Escapes } from '../storing/escapes.ts';
 import type { Timers } from '../timers/timers.ts';
 import type { Topics } from '../topics/topics.ts';
 import { EscapeSender } from './escape-sender.ts';
-import { Escapes } from './escapes.ts';
 import { Escaping, type EscapingParts } from './escaping.ts';
 import type { Members } from './members.ts';
 import { handOverProgress } from './progress-hand-over.ts';
@@ -42,7 +42,7 @@ export interface SlaveSideParts {
   readonly store: QueueStore;
   readonly topics: Topics;
   readonly offsets: ConsumerOffsets;
-  readonly lightOffsets: LightOffsets;
+  readonly lightOffsets: LightOffsets | undefined;
   readonly delays: DelayProgress;
   readonly timers: Timers | undefined;
   readonly journal: Pick<MetadataJournal, 'position'>;
@@ -117,7 +117,7 @@ export class SlaveSide implements Saved<SlaveProgress> {
     const { lightOffsets, offsets, runtime } = this.#parts;
     this.#loadFile();
     offsets.watcher = this.#commits;
-    lightOffsets.atSlave = this.#commits;
+    if (lightOffsets) lightOffsets.atSlave = this.#commits;
     this.#timers = [
       runtime.clock.every(TICK_MS, () => this.#tick()),
       runtime.clock.every(SAVE_MS, () => {
@@ -132,7 +132,7 @@ export class SlaveSide implements Saved<SlaveProgress> {
     this.isActing = false;
     this.#parts.pop.standIn(false);
     this.#parts.offsets.watcher = undefined;
-    this.#parts.lightOffsets.atSlave = undefined;
+    if (this.#parts.lightOffsets) this.#parts.lightOffsets.atSlave = undefined;
     this.#file.saveNow();
   }
 
@@ -140,7 +140,7 @@ export class SlaveSide implements Saved<SlaveProgress> {
   release(): SlaveProgress['escaped'] {
     this.#loadFile();
     const { commits, escaped } = this.toBody();
-    for (const commit of commits) this.#parts.lightOffsets.takeFromSlave(commit);
+    for (const commit of commits) this.#parts.lightOffsets?.takeFromSlave(commit);
     this.#commits.forget(commits);
     this.#escapes = new Escapes();
     this.isUnsaved ||= escaped !== undefined;
@@ -261,7 +261,7 @@ export class SlaveSide implements Saved<SlaveProgress> {
     const queueEnd = (topic: string, queueId: number): number =>
       store.topicNames.has(topic) ? store.topic(topic).queue(queueId).nextOffset : 0;
     this.#commits.limitTo((topic, queueId) =>
-      lightOffsets.isQueue(topic) ? store.light.nextOffset(topic) : queueEnd(topic, queueId),
+      lightOffsets?.isQueue(topic) ? store.light.nextOffset(topic) : queueEnd(topic, queueId),
     );
     this.#escapes.limitTo(store.writtenEnd, (level) => queueEnd(SCHEDULE_TOPIC, level - 1));
   }

@@ -6,7 +6,7 @@
 import { groupDeletions, topicList } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
-import { assert, type Clock, endOfTurn } from '../../runtime/mod.ts';
+import { type Clock, endOfTurn } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import { requireDeletable } from './topic-handlers.ts';
 
@@ -18,23 +18,25 @@ const PART_NAMES = 64;
 
 export function listDeletionHandlers(
   { clock, config }: { readonly clock: Clock; readonly config: BrokerConfig },
-  single: Partial<BrokerHandlers>,
+  served: () => BrokerHandlers,
 ): Pick<BrokerHandlers, Names> {
-  const { DELETE_TOPIC_IN_BROKER: deleteTopic, DELETE_SUBSCRIPTIONGROUP: deleteGroup } = single;
-  assert(deleteTopic !== undefined && deleteGroup !== undefined, 'handlers for single deletions');
   return {
     DELETE_TOPIC_IN_BROKER_LIST: (request) => {
       const names = requireNames(topicList.decode(request.body).topicList, 'topics');
       for (const name of names) requireDeletable(config, name);
       return inParts(clock, names, (topic) =>
-        deleteTopic({ ...request, name: 'DELETE_TOPIC_IN_BROKER', header: { topic } }),
+        served().DELETE_TOPIC_IN_BROKER({
+          ...request,
+          name: 'DELETE_TOPIC_IN_BROKER',
+          header: { topic },
+        }),
       );
     },
 
     DELETE_SUBSCRIPTION_GROUP_LIST: (request) => {
       const { cleanOffset, groupNameList } = groupDeletions.decode(request.body);
       return inParts(clock, requireNames(groupNameList, 'groups'), (groupName) =>
-        deleteGroup({
+        served().DELETE_SUBSCRIPTIONGROUP({
           ...request,
           name: 'DELETE_SUBSCRIPTIONGROUP',
           header: { groupName, cleanOffset },

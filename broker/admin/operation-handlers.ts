@@ -5,7 +5,6 @@ import {
   brokerStats,
   consumerOffsetTable,
   dataVersion,
-  delayOffsetTable,
   kvTable,
 } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, type Command, Failure } from '../../protocol/mod.ts';
@@ -13,13 +12,11 @@ import type { Handlers } from '../../remoting/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import type { RetentionStore } from '../../store/mod.ts';
 import { type BrokerConfig, brokerSchema } from '../config.ts';
-import type { DelayProgress } from '../delays/delay-progress.ts';
 import { noVersion } from '../metadata/data-version.ts';
 import type { LargeBodies } from '../metadata/large-bodies.ts';
 import { pageOf } from '../metadata/pages.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import { snapshotOfOffsets } from '../offsets/offsets-snapshot.ts';
-import { type RuntimeFacts, runtimeInfo } from './runtime-info.ts';
 import type { Span, Statistics } from './statistics.ts';
 
 type Names =
@@ -27,7 +24,6 @@ type Names =
   | 'GET_BROKER_CONFIG'
   | 'GET_BROKER_RUNTIME_INFO'
   | 'GET_ALL_CONSUMER_OFFSET'
-  | 'GET_ALL_DELAY_OFFSET'
   | 'VIEW_BROKER_STATS_DATA'
   | 'CLEAN_EXPIRED_CONSUMEQUEUE'
   | 'CLEAN_UNUSED_TOPIC'
@@ -37,10 +33,9 @@ type Names =
 export interface OperationParts {
   readonly config: BrokerConfig;
   readonly offsets: ConsumerOffsets;
-  readonly delays: DelayProgress;
   readonly statistics: Statistics;
   readonly largeBodies: LargeBodies;
-  readonly state: () => RuntimeFacts;
+  readonly info: () => Readonly<Record<string, string>>;
   readonly lacksServerIdentity: (command: Command) => boolean;
   readonly onConfigChanged: (names: readonly string[]) => void;
   readonly store: RetentionStore;
@@ -60,7 +55,7 @@ const PROTECTED = ['configBlackList', 'brokerConfigPath', 'rocketmqHome'];
 export function operationHandlers(
   parts: OperationParts,
 ): Pick<Handlers<typeof brokerRequests>, Names> {
-  const { config, offsets, delays, statistics, store, largeBodies } = parts;
+  const { config, offsets, statistics, store, largeBodies } = parts;
   return {
     UPDATE_BROKER_CONFIG: ({ body, command }) => {
       changeConfig(parts, body.toString(), !parts.lacksServerIdentity(command));
@@ -73,7 +68,7 @@ export function operationHandlers(
     }),
 
     GET_BROKER_RUNTIME_INFO: () => ({
-      body: kvTable.encode({ table: new Map(Object.entries(runtimeInfo(parts.state()))) }),
+      body: kvTable.encode({ table: new Map(Object.entries(parts.info())) }),
     }),
 
     GET_ALL_CONSUMER_OFFSET: async ({ header }) => {
@@ -87,10 +82,6 @@ export function operationHandlers(
         body: await largeBodies.join(consumerOffsetTable.encodeInParts(table, 'legacy')),
       };
     },
-
-    GET_ALL_DELAY_OFFSET: () => ({
-      body: delayOffsetTable.encode(delays.toBody()),
-    }),
 
     VIEW_BROKER_STATS_DATA: ({ header: { statsName, statsKey } }) => {
       if (!statistics.knows(statsName, statsKey)) {

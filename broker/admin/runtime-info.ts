@@ -2,74 +2,24 @@
  * The broker's runtime info for tools and dashboards: strings under RocketMQ's keys. Clients parse some
  * of the values, so every key that clients know is present, even if it means nothing in Gantry.
  */
-import type { StoreDisks } from '../../store/mod.ts';
+import type { Clock } from '../../runtime/mod.ts';
+import type { QueueStore, RetentionStore } from '../../store/mod.ts';
 import type { DeliveryCounts } from '../clients/delivery-counts.ts';
-import type { Forecast } from '../retention/forecast.ts';
+import type { BrokerConfig } from '../config.ts';
+import { type Intake, WAITING_MAX } from '../storing/intake.ts';
 import type { SendCounts } from '../storing/send-counts.ts';
 import type { Statistics } from './statistics.ts';
 
-export interface RuntimeFacts {
-  readonly version?: string | undefined;
+interface InfoParts {
+  readonly clock: Clock;
+  readonly config: BrokerConfig;
+  readonly options: { readonly version?: string };
   readonly bootMs: number;
-  readonly nowMs: number;
-  readonly isWritable: boolean;
-  readonly startAcceptMs: number;
+  readonly store: QueueStore & RetentionStore;
+  readonly intake: Intake;
   readonly sent: SendCounts;
   readonly delivered: DeliveryCounts;
-  readonly sendTimes: {
-    readonly slowestMs: number;
-    /** A histogram of the last minute: index i counts the messages that waited i milliseconds. */
-    readonly lastMinute: Uint32Array;
-  };
-  readonly waitingSends: {
-    readonly count: number;
-    readonly max: number;
-    readonly longestMs: number;
-  };
-  readonly cluster: string;
   readonly statistics: Statistics;
-  readonly log: {
-    readonly minOffset: number;
-    readonly appendedEnd: number;
-    readonly flushedEnd: number;
-    readonly dispatchBehindBytes: number;
-    /** Store time of the oldest message; -1 if there is none. */
-    readonly earliestMs: number;
-  };
-  /** Messages do not age during `pauses`, or before `startMs`. */
-  readonly retention: {
-    readonly pauses: readonly { readonly fromMs: number; readonly toMs: number }[];
-    readonly startMs: number | undefined;
-  };
-  /** For each delay level, the offset of the next message to deliver and the end of its queue. */
-  readonly delayed: readonly {
-    readonly level: number;
-    readonly next: number;
-    readonly end: number;
-  }[];
-  /** Includes the given-up ones. */
-  readonly openTransactions: number;
-  readonly undecided: {
-    readonly isExact: boolean;
-    readonly open: number;
-    readonly givenUp: number;
-    readonly oldestOpenMs: number;
-  };
-  /** Counts of unacknowledged messages (if known), and of POP records stored as timed messages. */
-  readonly pop: { readonly unacked: number | undefined; readonly waitingNotes: number };
-  readonly disks: StoreDisks;
-  /** When the fullest disk refuses sends, and who would keep the oldest file of the log then. */
-  readonly room: { readonly refuseRatio: number; readonly blockedBy: string | undefined };
-  readonly forecast?: Forecast | undefined;
-  /** Runtime info about backups, and about tiered storage and encryption keys if they are used. */
-  readonly backups?: Readonly<Record<string, string>> | undefined;
-  /** Runtime info for the other brokers of this broker's group, if the group has elections. */
-  readonly group?: Readonly<Record<string, string>> | undefined;
-  readonly timed: {
-    readonly waiting: number;
-    readonly notOnWheel: number;
-    readonly lateMs: number;
-  };
 }
 
 const RATES: Readonly<Record<string, string>> = {
@@ -100,43 +50,36 @@ const TIMES: readonly (readonly [range: string, endMs: number])[] = [
 /** The requests that have their own thread pool in RocketMQ. Gantry never queues these requests. */
 const POOLS = ['pull', 'litePull', 'query', 'ack'];
 
-export function runtimeInfo(facts: RuntimeFacts): Record<string, string> {
+/** The entries about the kernel. Each feature adds its own by the hook `info`. */
+export function runtimeInfo(parts: InfoParts): Record<string, string> {
   return {
-    ...identity(facts),
-    ...totals(facts),
-    ...rates(facts),
-    ...times(facts),
-    ...delays(facts),
-    ...timed(facts),
-    // Only Gantry reports this. A broker must not be removed while it has open transactions.
-    openTransactions: String(facts.openTransactions),
-    // Without those that are given up. Absent while the broker does not know the number.
-    ...(facts.undecided.isExact && { pendingTransactions: String(facts.undecided.open) }),
-    givenUpTransactions: String(facts.undecided.givenUp),
-    oldestOpenTransactionMs: String(facts.undecided.oldestOpenMs),
-    ...popped(facts.pop),
-    ...storage(facts),
-    ...room(facts),
-    ...aging(facts.retention),
-    ...facts.backups,
-    ...facts.group,
+    ...identity(parts),
+    ...totals(parts),
+    ...rates(parts),
+    ...times(parts),
+    ...storage(parts),
     ...absent(),
   };
 }
 
-function identity({ bootMs, nowMs, isWritable, startAcceptMs, version }: RuntimeFacts) {
+function identity({ bootMs, clock, config, options: { version }, store }: InfoParts) {
   return {
-    brokerActive: String(isWritable),
+    brokerActive: String(store.facts().isWritable),
     brokerVersion: '479',
     brokerVersionDesc: 'V5_3_3',
     ...(version !== undefined && { gantryVersion: version }),
     bootTimestamp: String(bootMs),
-    runtime: duration(nowMs - bootMs),
-    startAcceptSendRequestTimeStamp: String(startAcceptMs),
+    runtime: duration(clock.wallMs() - bootMs),
+    startAcceptSendRequestTimeStamp: String(config.startAcceptSendRequestTimeStamp),
   };
 }
 
-function totals({ sent, delivered, statistics, cluster }: RuntimeFacts) {
+function totals({
+  config: { brokerClusterName: cluster },
+  delivered,
+  sent,
+  statistics,
+}: InfoParts) {
   const average = sent.messages === 0 ? 0 : sent.bytes / sent.messages;
   return {
     putMessageTimesTotal: String(sent.messages),
@@ -152,18 +95,22 @@ function totals({ sent, delivered, statistics, cluster }: RuntimeFacts) {
   };
 }
 
-function rates({ statistics, cluster }: RuntimeFacts) {
-  const entries = Object.entries(RATES).map(([key, name]) => {
-    const windows = WINDOWS.map((back) => {
-      return double(statistics.rate(name, cluster, 'tenMinutes', back)?.perSecond ?? 0);
-    });
-    return [key, windows.join(' ')] as const;
-  });
-  return Object.fromEntries(entries);
+function rates({ config, statistics }: InfoParts) {
+  const rate = (name: string, back: number): string =>
+    double(statistics.rate(name, config.brokerClusterName, 'tenMinutes', back)?.perSecond ?? 0);
+  const entries = Object.entries(RATES).map(
+    ([key, name]) => [key, WINDOWS.map((back) => rate(name, back)).join(' ')] as const,
+  );
+  return {
+    ...Object.fromEntries(entries),
+    timerEnqueueTps: rate('TIMER_ENQUEUED', 1),
+    timerDequeueTps: rate('TIMER_DEQUEUED', 1),
+  };
 }
 
-function times({ delivered, sendTimes, waitingSends }: RuntimeFacts) {
-  const { lastMinute, slowestMs } = sendTimes;
+function times({ clock, delivered, intake }: InfoParts) {
+  // Index i counts the messages of the last minute that waited i milliseconds.
+  const lastMinute = intake.times.lastMinute(clock.monotonicMs());
   let beginMs = 0;
   const ranges = TIMES.map(([range, endMs]) => {
     const count = sum(lastMinute.subarray(beginMs, endMs));
@@ -171,69 +118,31 @@ function times({ delivered, sendTimes, waitingSends }: RuntimeFacts) {
     return `[${range}]:${count} `;
   });
   return {
-    putMessageEntireTimeMax: String(Math.ceil(slowestMs)),
+    putMessageEntireTimeMax: String(Math.ceil(intake.times.slowestMs)),
     getMessageEntireTimeMax: String(Math.ceil(delivered.slowestMs)),
     putMessageDistributeTime: ranges.join(''),
     putLatency99: percentile(lastMinute, 0.99).toFixed(2),
     putLatency999: percentile(lastMinute, 0.999).toFixed(2),
-    sendThreadPoolQueueSize: String(waitingSends.count),
-    sendThreadPoolQueueCapacity: String(waitingSends.max),
-    sendThreadPoolQueueHeadWaitTimeMills: String(Math.floor(waitingSends.longestMs)),
+    sendThreadPoolQueueSize: String(intake.waiting),
+    sendThreadPoolQueueCapacity: String(WAITING_MAX),
+    sendThreadPoolQueueHeadWaitTimeMills: String(Math.floor(intake.longestWaitMs)),
   };
 }
 
-function delays({ delayed }: RuntimeFacts) {
-  return Object.fromEntries(
-    delayed.map(({ level, next, end }) => [`scheduleMessageOffset_${level}`, `${next},${end}`]),
-  );
-}
-
-function timed({ cluster, statistics, timed: { waiting, notOnWheel, lateMs } }: RuntimeFacts) {
-  const rate = (name: string): string =>
-    double(statistics.rate(name, cluster, 'tenMinutes', 1)?.perSecond ?? 0);
-  return {
-    timerReadBehind: String(Math.floor(lateMs / 1000)),
-    timerOffsetBehind: String(notOnWheel),
-    timerCongestNum: String(waiting),
-    timerEnqueueTps: rate('TIMER_ENQUEUED'),
-    timerDequeueTps: rate('TIMER_DEQUEUED'),
-  };
-}
-
-function storage({ log, disks, nowMs }: RuntimeFacts) {
+function storage({ clock, store }: InfoParts) {
+  const { disks } = store;
+  const log = store.facts();
   const { folder, totalBytes, freeBytes, usedRatio } = disks.log;
   return {
     commitLogMinOffset: String(log.minOffset),
-    commitLogMaxOffset: String(log.appendedEnd),
+    commitLogMaxOffset: String(log.maxOffset),
     commitLogDiskRatio: double(usedRatio),
     [`commitLogDiskRatio_${folder}`]: double(usedRatio),
     consumeQueueDiskRatio: double(disks.queues.usedRatio),
     commitLogDirCapacity: `Total : ${size(totalBytes)}, Free : ${size(freeBytes)}.`,
     dispatchBehindBytes: String(log.dispatchBehindBytes),
-    remainHowManyDataToFlush: size(log.appendedEnd - log.flushedEnd),
-    earliestMessageTimeStamp: String(log.earliestMs < 0 ? nowMs : log.earliestMs),
-  };
-}
-
-function room({ disks, forecast, room: { blockedBy, refuseRatio } }: RuntimeFacts) {
-  const { freeBytes, totalBytes } = disks.fullest;
-  return {
-    diskFillRatio: (totalBytes === 0 ? 1 : 1 - freeBytes / totalBytes).toFixed(4),
-    diskRefuseRatio: refuseRatio.toFixed(4),
-    diskTotalBytes: String(totalBytes),
-    ...(blockedBy !== undefined && { retentionBlockedBy: blockedBy }),
-    ...(forecast !== undefined && {
-      diskFullInSeconds: String(Math.round(forecast.fullInMs / 1000)),
-      diskFillBytesPerSecond: String(Math.round(forecast.bytesPerMs * 1000)),
-    }),
-  };
-}
-
-function aging({ pauses, startMs }: RuntimeFacts['retention']) {
-  const retentionPauses = pauses.map(({ fromMs, toMs }) => `${fromMs}:${toMs}`).join(' ');
-  return {
-    ...(pauses.length > 0 && { retentionPauses }),
-    ...(startMs !== undefined && { retentionStartTimestamp: String(startMs) }),
+    remainHowManyDataToFlush: size(log.maxOffset - log.flushedEnd),
+    earliestMessageTimeStamp: String(log.earliestStoreTimestamp ?? clock.wallMs()),
   };
 }
 
@@ -291,9 +200,4 @@ function duration(ms: number): string {
   const hours = Math.floor((seconds % 86_400) / 3600);
   const minutes = Math.floor((seconds % 3600) / 60);
   return `[ ${days} days, ${hours} hours, ${minutes} minutes, ${seconds % 60} seconds ]`;
-}
-
-function popped({ unacked, waitingNotes }: RuntimeFacts['pop']): Record<string, string> {
-  if (unacked === undefined) return {};
-  return { popUnackedMessages: String(unacked), popTimerNotes: String(waitingNotes) };
 }

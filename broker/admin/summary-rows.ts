@@ -17,6 +17,7 @@ import type { ConsumeQueue, QueueStore, SearchStore, StoredTopic } from '../../s
 import { type ConsumerGroup, type Consumers, topicsOfMembers } from '../clients/consumers.ts';
 import type { DeliveryCounts } from '../clients/delivery-counts.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
+import type { OtherLags } from '../offsets/lag.ts';
 import { isSubscribed, type ProgressParts, progressIn } from '../offsets/progress.ts';
 import type { Losses } from '../retention/losses.ts';
 import { cleanupOf } from '../topics/attributes.ts';
@@ -41,14 +42,8 @@ export interface SummaryParts extends ProgressParts {
   readonly delivered: DeliveryCounts;
   readonly statistics: Statistics;
   readonly losses: Losses;
-  readonly liteLag: (group: string) => Generator<undefined, LiteLag | undefined>;
+  readonly findOtherLags: () => OtherLags | undefined;
   readonly store: QueueStore;
-}
-
-interface LiteLag {
-  readonly parent: string;
-  readonly messages: number;
-  readonly oldest: readonly { readonly earliestUnconsumedTimestamp: number }[];
 }
 
 /** The result of a step that produced no row. If it is a promise, await it before the next step. */
@@ -147,7 +142,8 @@ export class SummaryRows {
     group: string,
     budget: { reads: number },
   ): Generator<Pause, GroupFigures | undefined> {
-    const lite = yield* this.#parts.liteLag(group);
+    const otherLags = this.#parts.findOtherLags();
+    const lite = otherLags && (yield* otherLags.recent(group));
     const row = yield* this.#groupRow(group, lite?.parent, budget);
     if (lite === undefined || row === undefined) return row;
     const [, topics, members, isEnabled, lag, lagMs, outPerSecond] = row;

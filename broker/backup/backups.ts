@@ -35,10 +35,11 @@ interface Sources {
 }
 
 interface Group {
-  readonly group: { readonly replication: Replication; readonly role: BrokerRole };
+  readonly replication: Replication;
+  readonly role: BrokerRole;
   readonly journal: MetadataJournal;
-  /** `prepareReplica` records the light queues that have no message in the log, for a restore. */
-  readonly light: { prepareReplica(): Promise<void> };
+  /** Records the light queues that have no message in the log, for a restore. */
+  readonly prepareCopy: () => Promise<unknown>;
   readonly users: Users;
   readonly userSharing: {
     readonly keyIds: readonly string[];
@@ -57,13 +58,13 @@ interface Mark {
 
 export function createBackups(
   sources: Sources,
-  { group, journal, light, users, userSharing }: Group,
+  group: Group,
   open: OpenBucket,
 ): ScheduledBackups | undefined {
   const { runtime, config, store, metrics } = sources;
   keepRestored(sources);
   if (config.backupEndpoint === '') return undefined;
-  const keys = new BackupKeys(users, store);
+  const keys = new BackupKeys(group.users, store);
   const folder = folderOf('backups', originOf(config));
   const owner = new FolderOwner(runtime, config, folder, new StorePlace(sources, 'backup', folder));
   const backups = new ScheduledBackups({
@@ -77,7 +78,7 @@ export function createBackups(
     open: async (signal) =>
       encryptedBucket(runtime, await open(bucketOf(config, 'backup'), signal), keys.file),
     isChosen: () => isChosen(group),
-    take: takeFrom(sources, { group, journal, light, users, userSharing }, keys, owner),
+    take: takeFrom(sources, group, keys, owner),
   });
   store.keepFor({
     name: 'the next backup',
@@ -122,23 +123,23 @@ function keepRestored({ config, store }: Sources): void {
 }
 
 /** Whether this broker takes the backup. In a group without elections, every broker is chosen. */
-function isChosen({ replication }: Group['group']): Promise<boolean> {
+function isChosen({ replication }: Group): Promise<boolean> {
   return Promise.resolve(replication.elections.isChosenForBackups());
 }
 
 function takeFrom(
   { runtime, config, store, metrics }: Sources,
-  { group, journal, light, users, userSharing }: Group,
+  group: Group,
   keys: BackupKeys,
   owner: FolderOwner,
 ): ScheduleParts['take'] {
-  const { role, replication } = group;
+  const { journal, prepareCopy, replication, role, users, userSharing } = group;
   const { mappedFileSizeCommitLog, timerPrecisionMs } = config;
   let writtenBytes = 0;
   metrics.gantry_backup_written_bytes_total.observe(() => [{ labels: {}, value: writtenBytes }]);
   const onWritten = (bytes: number): void => void (writtenBytes += bytes);
   const askForSnapshot = async (): Promise<number | undefined> => {
-    if (role.isMaster) await light.prepareReplica();
+    if (role.isMaster) await prepareCopy();
     const asked = role.isMaster ? journal.writeSnapshot() : replication.follower.askForSnapshot();
     return (await asked)?.snapshotEnd;
   };

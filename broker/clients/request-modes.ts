@@ -1,6 +1,7 @@
 /** Which groups pop which topics instead of pulling them, stored in `messageRequestMode.json`. */
 
 import type { RequestModeSetting, RequestModeTable } from '../../protocol/bodies/mod.ts';
+import { halvesOf } from '../../protocol/mod.ts';
 import { changeState } from '../../runtime/mod.ts';
 import { Changes } from '../metadata/recent-changes.ts';
 
@@ -31,6 +32,15 @@ export class RequestModes {
     for (const [topic, groups] of this.#modes) {
       for (const group of groups.keys()) yield `${topic}@${group}`;
     }
+  }
+
+  entryOf(key: string): RequestModeSetting | undefined {
+    return this.find(...halvesOf(key));
+  }
+
+  setEntry(key: string, setting: RequestModeSetting | undefined): void {
+    if (setting === undefined) this.remove(...halvesOf(key));
+    else this.put(setting);
   }
 
   forgetTopic(topic: string): void {

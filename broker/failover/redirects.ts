@@ -55,13 +55,10 @@ export interface RedirectParts {
 
 export function withRedirects(
   parts: RedirectParts,
-  handlers: Partial<Handlers<Table>>,
+  { HEART_BEAT: serve }: Handlers<Table>,
 ): Partial<Handlers<Table>> {
-  if (parts.config.groupListenPort === 0 || !parts.replication.hasElections) return handlers;
-  const { HEART_BEAT: serve } = handlers as Handlers<Table>;
   const redirects = new Redirects(parts);
   return {
-    ...handlers,
     HEART_BEAT: (request) => {
       const response = serve(request);
       const clientId = redirects.findDue(request);

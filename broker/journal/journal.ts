@@ -21,7 +21,8 @@ import { QueueChanges } from './queue-changes.ts';
 import { type Audience, journalQueue, readBack } from './records.ts';
 import { Replay } from './replay.ts';
 import type { TableReader } from './table-reader.ts';
-import { type Row, type SnapshotSteps, Writer, type WrittenSnapshot } from './writer.ts';
+import type { PolledTables, Row } from './tables.ts';
+import { type SnapshotSteps, Writer, type WrittenSnapshot } from './writer.ts';
 
 /** Ordinary commits are batched for this long. If a failover loses a batch, consumers get repeats. */
 const BATCH_MS = 50;
@@ -31,7 +32,6 @@ const ROUNDS_AT_ELECTION = 16;
 
 export class MetadataJournal implements LogTable {
   readonly masterSide = { start: () => this.#lead(), stop: () => this.#stopLeading() };
-  readonly tables: JournalParts['tables'];
   readonly #parts: JournalParts;
   readonly #queueChanges: QueueChanges;
   readonly #writer: Writer;
@@ -59,10 +59,9 @@ export class MetadataJournal implements LogTable {
 
   constructor(parts: JournalParts) {
     this.#parts = parts;
-    this.tables = parts.tables;
     this.#queueChanges = new QueueChanges(parts);
     this.#writer = new Writer(parts, this.#queueChanges);
-    this.#replay = new Replay(parts, this.#writer.rows, this.#queueChanges);
+    this.#replay = new Replay(parts, this.#queueChanges);
     this.#answers = parts.logTables.add('the metadata journal', this);
     this.#reader = parts.logTables.follow({
       topics: [METADATA_JOURNAL_TOPIC],
@@ -72,9 +71,11 @@ export class MetadataJournal implements LogTable {
       onRead: parts.schedule,
     });
     parts.intake.reopen = (topic) => this.#queueChanges.hurry(topic);
-    for (const row of this.#writer.rows) {
-      row.table.changes.onChange = (key, isUrgent) => this.#noteChange(row, key, isUrgent);
-    }
+    parts.tables.onChange((row, key, isUrgent) => this.#noteChange(row, key, isUrgent));
+  }
+
+  get tables(): PolledTables {
+    return this.#parts.tables.polled;
   }
 
   get isOn(): boolean {
@@ -129,7 +130,7 @@ export class MetadataJournal implements LogTable {
     const { metadata, store, tables } = this.#parts;
     this.#applyConfirmed();
     // Advance the saved offset only if the next start need not replay a delivery or a deletion.
-    const hasDeliveries = tables.delays.isSettled && tables.timers?.isSaved() !== false;
+    const hasDeliveries = tables.rows.every(({ table }) => table.isSettled !== false);
     const isDurable = hasDeliveries && this.#queueChanges.lastDeletion < store.checkpointEnd;
     if (isDurable) metadata.journalOffsetAtStop = this.#doneOffset;
   }
@@ -146,7 +147,9 @@ export class MetadataJournal implements LogTable {
     const hasLostRecords = this.isOn && this.position > this.#end;
     // The lost part of the log may hold deliveries of delayed messages, which must now be repeated.
     const hasLostDeliveries = hasLostRecords || logOffset < this.#endAsMaster;
-    if (!this.#isMaster && hasLostDeliveries) this.tables.delays.goBack();
+    if (!this.#isMaster && hasLostDeliveries) {
+      for (const { table } of this.#parts.tables.rows) table.goBack?.();
+    }
     this.#endAsMaster = Math.min(this.#endAsMaster, logOffset);
     this.#writer.onLost(logOffset);
     this.#writing = undefined;
@@ -433,8 +436,7 @@ export class MetadataJournal implements LogTable {
   #armTick(): void {
     this.#tick ??= this.#parts.clock.every(TICK_MS, () => {
       if (!this.isOn) return;
-      if (this.#isMaster) this.tables.timers?.tickAsMaster();
-      else this.tables.timers?.tickAsReplica();
+      for (const { table } of this.#parts.tables.rows) table.tick?.(this.#isMaster);
       this.#savedOffset.next();
       if (this.#queueChanges.run()) this.#parts.schedule();
       if (!this.#isMaster) return;
@@ -472,7 +474,7 @@ export class MetadataJournal implements LogTable {
       const [offset, logEnd] = [this.#doneOffset, store.appendedEnd];
       if (offset === metadata.journalOffset) continue;
       while (Math.min(store.checkpointEnd, store.confirmOffset) < logEnd) yield;
-      tables.delays.settle(store);
+      for (const { table } of tables.rows) table.settle?.(store);
       const isSaved = metadata.watchSaves();
       while (!isSaved()) yield;
       metadata.journalOffset = offset;

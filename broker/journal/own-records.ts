@@ -10,9 +10,9 @@ import type { Topic } from '../topics/topic.ts';
  */
 export const NO_CLIENT: Host = { address: Buffer.alloc(4), port: 0 };
 
-/** Builds a record. Pass the broker as `host` if RocketMQ reads this kind of record too. */
+/** Builds a record. `host` is `NO_CLIENT`, or the broker if RocketMQ reads this kind of record too. */
 export function ownRecord(
-  { clock, host = NO_CLIENT }: { readonly clock: Pick<Clock, 'wallMs'>; readonly host?: Host },
+  { clock, host }: { readonly clock: Pick<Clock, 'wallMs'>; readonly host: Host },
   topic: Topic,
   body: Buffer,
   properties: Buffer = NO_BODY,

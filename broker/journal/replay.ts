@@ -5,7 +5,7 @@ import { assert, type Slices, visitInSlices } from '../../runtime/mod.ts';
 import type { JournalParts } from './parts.ts';
 import type { QueueChanges } from './queue-changes.ts';
 import { AUDIENCE, type Place, readBack, recordOf } from './records.ts';
-import type { Row } from './writer.ts';
+import type { Row } from './tables.ts';
 
 /** This many bytes of a record count as one unit of work in a slice. */
 const BYTES_PER_ITEM = 128;
@@ -30,9 +30,9 @@ export class Replay {
   /** During a repair: the range of journal offsets of the repair snapshot to apply. */
   #repairSnapshot: { readonly first: number; readonly last: number } | undefined;
 
-  constructor(parts: JournalParts, rows: readonly Row[], queueChanges: QueueChanges) {
+  constructor(parts: JournalParts, queueChanges: QueueChanges) {
     this.#parts = parts;
-    this.#rows = rows;
+    this.#rows = parts.tables.rows;
     this.#queueChanges = queueChanges;
   }
 
@@ -79,7 +79,7 @@ export class Replay {
       this.snapshot = { begin: place, keys, storedTopics: new Set([METADATA_JOURNAL_TOPIC]) };
     }
     for (const topic of record.deletedTopics ?? []) {
-      this.#asLog('topics', topic, () => this.#parts.tables.topics.drop(topic));
+      this.#asLog('topics', topic, () => this.#parts.tables.polled.topics.drop(topic));
       this.#queueChanges.addDeletion(topic, place);
     }
     for (const row of this.#rows) {

@@ -1,25 +1,29 @@
 /**
- * Gives each kind of metadata the interface `Table`. A replica changes its metadata only through this
- * interface, whether it reads the journal or polls its master. A new kind of metadata needs a `Table`
- * here and a member in `journalRecord`.
+ * The tables of a broker. Each is declared once, with its file and its members of the journal's
+ * records. Loading, saving, replication and snapshots follow from that. A new table of the journal also
+ * needs a member in `journalRecord`, which is the stored format.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { JournalRecord } from '../../protocol/bodies/mod.ts';
-import { halvesOf } from '../../protocol/mod.ts';
-import type { RequestModes } from '../clients/request-modes.ts';
+import {
+  type DelayOffsetTable,
+  JOURNAL_TABLES,
+  type JournalRecord,
+} from '../../protocol/bodies/mod.ts';
+import { assert } from '../../runtime/mod.ts';
+import type { LogStore } from '../../store/mod.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
-import type { DelayProgress } from '../delays/delay-progress.ts';
-import { Changes } from '../metadata/recent-changes.ts';
-import type { UsersTable } from '../metadata/users-table.ts';
+import type { Line, Versioned } from '../metadata/lined-file.ts';
+import type { FileDeclaration, Metadata } from '../metadata/metadata.ts';
+import type { Changes } from '../metadata/recent-changes.ts';
+import type { Saved, TableFile } from '../metadata/table-file.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import type { QueueMappings } from '../static-topics/queue-mappings.ts';
-import type { Timers } from '../timers/timers.ts';
 import type { Topics } from '../topics/topics.ts';
-import type { Users } from '../users/users.ts';
 
+/** The one key of the table `timers`. */
 export const TIMERS_KEY = 'checkpoint';
-const TIMERS_IDLE_MS = 60_000;
 
+/** A replica changes its metadata only through this interface. */
 export interface Table<V = unknown> {
   readonly changes: Changes;
   /** May be iterated over several turns, while the table changes. */
@@ -29,97 +33,93 @@ export interface Table<V = unknown> {
   setEntry(key: string, value: V | undefined): void;
   /** Called after `setEntry`, with the log offset of the record that has the entry. */
   noteRecord?(key: string, logOffset: number): void;
+
+  // The rest is for a table that counts deliveries. Its file may not be ahead of the log on disk.
+
+  /** False while a restart would have to replay some of its changes. */
+  readonly isSettled?: boolean;
+  /** Lets the file have what the log has on disk. */
+  settle?(store: LogStore): void;
+  /** Called when the log has lost deliveries. */
+  goBack?(): void;
+  /** Called a few times a second while the journal is on. */
+  tick?(isMaster: boolean): void;
 }
 
+export type TableName = (typeof JOURNAL_TABLES)[number];
 type ValueOf<Entries> = Entries extends readonly { readonly value?: infer V }[] ? V : never;
-type Rows = { [N in keyof JournalRecord]-?: Table<ValueOf<JournalRecord[N]>> };
-export type Tables = ReturnType<typeof tablesOf>;
+type JournalTables = { readonly [N in TableName]?: Table<ValueOf<JournalRecord[N]>> };
 
-export interface TableParts {
-  readonly topics: Topics;
-  readonly mappings: QueueMappings;
-  readonly groups: SubscriptionGroups;
-  readonly modes: RequestModes;
-  readonly users: Users;
-  readonly offsets: ConsumerOffsets;
-  readonly delays: DelayProgress;
-  readonly removals: Rows['removals'];
-  readonly losses: Rows['removedUnread'];
-  readonly tier: Rows['tier'];
-  readonly timers: Timers | undefined;
-  /** Undefined if no other broker can become the master. */
-  readonly groupLocks: Rows['locks'] | undefined;
-  /** The topics that this broker's own settings create. The master may not have them. */
-  readonly ownTopics: readonly string[];
-  /** Removes the topic and all state that the broker keeps for it, except for its queues. */
-  readonly dropTopic: (name: string) => void;
+export interface Declaration<T, L extends Line> extends FileDeclaration<T, L> {
+  readonly journal?: JournalTables;
 }
 
-/** The tables, in the order that they have in a record. */
-export function tablesOf(parts: TableParts) {
-  const { delays, groups, groupLocks: locks, modes, offsets, removals, timers, users } = parts;
-  return {
-    delays,
-    timers: timers && timersTable(timers),
-    topics: topicsTable(parts),
-    groups,
-    modes: {
-      changes: modes.changes,
-      keys: () => modes.keys(),
-      entryOf: (key) => modes.find(...halvesOf(key)),
-      setEntry: (key, mode) => (mode ? modes.put(mode) : modes.remove(...halvesOf(key))),
-    },
-    offsets,
-    losses: offsets.lossTables.losses,
-    positions: offsets.lossTables.positions,
-    locks,
-    access: usersTable(users, users.tables.access),
-    tenants: usersTable(users, users.tables.tenants),
-    deletedUsers: usersTable(users, users.tables.deletedUsers),
-    users: usersTable(users, users.tables.users),
-    brokerGroups: usersTable(users, users.tables.brokerGroups),
-    tier: parts.tier,
-    removals,
-    removedUnread: parts.losses,
-  } satisfies { [N in keyof Rows]?: Rows[N] | undefined };
+/** The tables that a replica fetches from a master without a journal. */
+export interface PolledTables extends Pick<JournalTables, 'timers'> {
+  readonly topics: ReturnType<typeof topicsTable>;
+  readonly groups: SubscriptionGroups;
+  readonly modes: NonNullable<JournalTables['modes']>;
+  readonly offsets: ConsumerOffsets;
+  readonly delays: Saved<DelayOffsetTable>;
+}
+
+/** A table of the journal, and its keys whose values differ from the log. */
+export interface Row {
+  readonly name: TableName;
+  readonly table: Table;
+  readonly urgent: Set<string>;
+  readonly batched: Set<string>;
+}
+
+export class Tables {
+  /** In the order that they have in a record. */
+  readonly rows: Row[] = [];
+  readonly #metadata: Metadata;
+  readonly #listeners: ((row: Row, key: string, isUrgent: boolean) => void)[] = [];
+
+  constructor(metadata: Metadata) {
+    this.#metadata = metadata;
+  }
+
+  /** Loads the table from its file. Throws a `StoreError` if that is damaged. */
+  declare<T extends Versioned, L extends Line>(declaration: Declaration<T, L>): TableFile<T> {
+    const file = this.#metadata.open(declaration);
+    this.declareInJournal(declaration.journal ?? {});
+    return file;
+  }
+
+  /** For tables that have no metadata file. */
+  declareInJournal(tables: JournalTables): void {
+    for (const [name, table] of Object.entries(tables) as [TableName, Table][]) {
+      assert(!this.rows.some((row) => row.name === name), `one table for ${name}`);
+      const row: Row = { name, table, urgent: new Set(), batched: new Set() };
+      this.rows.push(row);
+      table.changes.onChange = (key, isUrgent) => {
+        for (const listener of this.#listeners) listener(row, key, isUrgent);
+      };
+    }
+    this.rows.sort((a, b) => JOURNAL_TABLES.indexOf(a.name) - JOURNAL_TABLES.indexOf(b.name));
+  }
+
+  onChange(listener: (row: Row, key: string, isUrgent: boolean) => void): void {
+    this.#listeners.push(listener);
+  }
+
+  get polled(): PolledTables {
+    return Object.fromEntries(this.rows.map(({ name, table }) => [name, table])) as never;
+  }
 }
 
 /**
- * The progress of timed messages. It is written with each delivery, and again when that delivery's slot
- * has ended. Progress that comes only from the passing of time is written once a minute.
+ * `own` are the topics that this broker's own settings create. The master may not have them. `drop`
+ * removes a topic and all that the broker keeps for it, except for its queues.
  */
-function timersTable(timers: Timers) {
-  const changes = new Changes();
-  /** The slot of the last delivery; reset when the progress past that slot has been written. */
-  let deliveredMs = Number.POSITIVE_INFINITY;
-  let written = { readMs: 0, queueOffset: 0 };
-  timers.onDelivered = () => {
-    deliveredMs = timers.newest.readMs;
-    changes.note(TIMERS_KEY);
-  };
-  return {
-    changes,
-    keys: () => [TIMERS_KEY],
-    entryOf(): string {
-      written = timers.newest;
-      return timers.checkpoint(timers.newest).toString('hex');
-    },
-    setEntry(_key: string, checkpoint: string | undefined): void {
-      if (checkpoint !== undefined) timers.adopt(Buffer.from(checkpoint, 'hex'));
-    },
-    isSaved: () => timers.isSaved,
-    tickAsReplica: () => timers.settleAdopted(),
-    tickAsMaster(): void {
-      const { readMs, queueOffset } = timers.newest;
-      const hasSlotEnded = readMs > deliveredMs;
-      if (hasSlotEnded) deliveredMs = Number.POSITIVE_INFINITY;
-      const isDue = hasSlotEnded || readMs - written.readMs >= TIMERS_IDLE_MS;
-      if (isDue || queueOffset !== written.queueOffset) changes.note(TIMERS_KEY, false);
-    },
-  };
-}
-
-function topicsTable({ topics, mappings, ownTopics, dropTopic }: TableParts) {
+export function topicsTable(
+  topics: Topics,
+  mappings: QueueMappings,
+  own: readonly string[],
+  drop: (name: string) => void,
+) {
   return {
     changes: topics.changes,
     keys: () => topics.toBody().topicConfigTable.keys(),
@@ -129,7 +129,7 @@ function topicsTable({ topics, mappings, ownTopics, dropTopic }: TableParts) {
     },
     setEntry(name: string, value: ValueOf<JournalRecord['topics']> | undefined): void {
       if (value === undefined) {
-        if (!ownTopics.includes(name)) dropTopic(name);
+        if (!own.includes(name)) drop(name);
         return;
       }
       const { mappingDetail, ...config } = value;
@@ -140,18 +140,7 @@ function topicsTable({ topics, mappings, ownTopics, dropTopic }: TableParts) {
       }
       topics.put(config);
     },
-    own: ownTopics,
-    drop: dropTopic,
-  };
-}
-
-function usersTable<V>(users: Users, table: UsersTable<V>): Table<V> {
-  return {
-    changes: table.changes,
-    keys: () => table.entries.keys(),
-    entryOf: (key) => table.entries.get(key),
-    setEntry(key, value) {
-      if (table.set(key, value)) for (const run of users.journalListeners) run();
-    },
+    own,
+    drop,
   };
 }

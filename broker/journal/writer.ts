@@ -14,11 +14,11 @@ import type { AppendStatus } from '../../store/mod.ts';
 import { storeMessage } from '../storing/store-message.ts';
 import { Topic } from '../topics/topic.ts';
 import { newTopic } from '../topics/topic-config.ts';
-import { ownRecord } from './own-records.ts';
+import { NO_CLIENT, ownRecord } from './own-records.ts';
 import type { JournalParts } from './parts.ts';
 import type { QueueChanges } from './queue-changes.ts';
 import { AUDIENCE, type Audience } from './records.ts';
-import type { Table, Tables } from './tables.ts';
+import type { Row } from './tables.ts';
 
 /** A record of this many entries is a few milliseconds of work, and about 100 KiB. */
 const ENTRIES_PER_TURN = 256;
@@ -26,14 +26,6 @@ const ENTRIES_PER_TURN = 256;
 const STORED_TOPICS_PER_TURN = 16;
 /** Half of the size that a replica accepts. `maxMessageSize` does not apply to journal records. */
 const BODY_BYTES_MAX = 16 * 1024 * 1024;
-
-/** A table, and its keys whose values differ from the log. */
-export interface Row {
-  readonly name: keyof Tables;
-  readonly table: Table;
-  readonly urgent: Set<string>;
-  readonly batched: Set<string>;
-}
 
 type Entry = readonly [row: Row, key: string];
 type Urgency = 'urgent' | 'batched';
@@ -46,7 +38,6 @@ export interface WrittenSnapshot {
 export type SnapshotSteps = Generator<'more', WrittenSnapshot | 'refused'>;
 
 export class Writer {
-  readonly rows: Row[] = [];
   /** The log offset after the last record that grants a lock; 0 once that record is safe. */
   locksEnd = 0;
   clock: Pick<Clock, 'wallMs'>;
@@ -62,18 +53,15 @@ export class Writer {
     this.clock = parts.clock;
     this.#queueChanges = queueChanges;
     this.#topic = new Topic(newTopic(METADATA_JOURNAL_TOPIC, 1), parts.store);
-    for (const [name, table] of Object.entries(parts.tables) as [keyof Tables, Table?][]) {
-      if (table) this.rows.push({ name, table, urgent: new Set(), batched: new Set() });
-    }
   }
 
   has(urgency: Urgency): boolean {
     if (urgency === 'urgent' && this.#queueChanges.planned.size > 0) return true;
-    return this.rows.some((row) => row[urgency].size > 0);
+    return this.#parts.tables.rows.some((row) => row[urgency].size > 0);
   }
 
   get hasNewLocks(): boolean {
-    return this.rows.some(({ name, urgent }) => name === 'locks' && urgent.size > 0);
+    return this.#parts.tables.rows.some(({ name, urgent }) => name === 'locks' && urgent.size > 0);
   }
 
   /** Whether to write a repair snapshot now. The last log file needs one, as it never expires. */
@@ -139,14 +127,15 @@ export class Writer {
   append(record: JournalRecord, audience: Audience = 'all'): AppendStatus {
     const body = journalRecord.encode(record, 'standard');
     if (body.length > BODY_BYTES_MAX) return 'bodyTooLarge';
-    const message = { ...ownRecord(this, this.#topic, body), flag: AUDIENCE[audience] };
+    const origin = { clock: this.clock, host: NO_CLIENT };
+    const message = { ...ownRecord(origin, this.#topic, body), flag: AUDIENCE[audience] };
     const status = storeMessage(this.#parts.intake, message);
     if (status === 'stored') this.#appendedBytes += body.length;
     return status;
   }
 
   *#entries(keysOf: (row: Row) => Iterable<string>): Generator<Entry> {
-    for (const row of this.rows) for (const key of keysOf(row)) yield [row, key];
+    for (const row of this.#parts.tables.rows) for (const key of keysOf(row)) yield [row, key];
   }
 
   #appendEntries(entries: readonly Entry[], audience: Audience): boolean {

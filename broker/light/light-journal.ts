@@ -10,7 +10,7 @@ import { Failure, LIGHT_JOURNAL_TOPIC } from '../../protocol/mod.ts';
 import { inParts } from '../../runtime/mod.ts';
 import { encodeJournal, type JournalChange, type LightQueue } from '../../store/mod.ts';
 import type { Answers, LogTable, SafetyWaiter, Written } from '../journal/log-tables.ts';
-import { ownRecord } from '../journal/own-records.ts';
+import { NO_CLIENT, ownRecord } from '../journal/own-records.ts';
 import { requirePutOk } from '../storing/append-failures.ts';
 import { storeMessage } from '../storing/store-message.ts';
 import { Topic } from '../topics/topic.ts';
@@ -154,7 +154,8 @@ export class LightJournal implements LogTable {
   }
 
   #appendRecord(changes: readonly JournalChange[]): boolean {
-    const record = ownRecord(this.#parts, this.#topic, encodeJournal(changes));
+    const origin = { clock: this.#parts.clock, host: NO_CLIENT };
+    const record = ownRecord(origin, this.#topic, encodeJournal(changes));
     return storeMessage(this.#parts.intake, record) === 'stored';
   }
 }

@@ -37,6 +37,3 @@ export interface LightParts extends TieredParts {
   readonly whenOffsetsSafe: () => Promise<void>;
   readonly schedule: () => void;
 }
-
-/** Broker memory per allowed light queue, and per allowed subscription. Each uses about a fifth. */
-export const MEMORY_PER_NAME = 512;

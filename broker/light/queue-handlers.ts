@@ -64,7 +64,7 @@ export function withQueueHandlers(
     };
     return [requestName, choose] as const;
   });
-  return { ...ordinary, ...Object.fromEntries(wrapped) };
+  return Object.fromEntries(wrapped);
 }
 
 function findName({ config, store, topics }: LightParts, { header }: Naming): string | undefined {

@@ -12,8 +12,12 @@ import {
   type PropertyList,
   type PropertyLookup,
 } from '../../protocol/mod.ts';
-import { type LightParts, MEMORY_PER_NAME } from './parts.ts';
+import type { QueueStore } from '../../store/mod.ts';
+import type { BrokerConfig } from '../config.ts';
+import type { Topics } from '../topics/topics.ts';
 
+/** Broker memory per allowed light queue, and per allowed subscription. Each uses about a fifth. */
+export const MEMORY_PER_NAME = 512;
 /** Bounds the work and the memory for one message. */
 const QUEUES_PER_MESSAGE_MAX = 1024;
 const OFFSET_BYTES_MAX = 16;
@@ -22,8 +26,11 @@ const ADDED_BYTES_MAX = 1024;
 /** With one of these properties, a message may wait in another topic first. */
 const WAITING = [PROPERTY.TRANSACTION, ...DELAY_PROPERTIES];
 
-export interface RoutingParts extends Pick<LightParts, 'config' | 'memoryBytes' | 'topics'> {
-  readonly lightQueues: Pick<LightParts['store']['light'], 'count' | 'nextOffset'>;
+export interface RoutingParts {
+  readonly config: BrokerConfig;
+  readonly memoryBytes: number;
+  readonly topics: Topics;
+  readonly lightQueues: Pick<QueueStore['light'], 'count' | 'nextOffset'>;
 }
 
 /** Checks the light queues, and adds a lite topic's queue to `properties`. Throws a `Failure`. */

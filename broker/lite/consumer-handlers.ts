@@ -42,7 +42,7 @@ import { changeSubscriptions } from './subscriptions.ts';
 
 type Table = typeof brokerRequests;
 type Shared = 'ACK_MESSAGE' | 'CHANGE_MESSAGE_INVISIBLETIME' | 'NOTIFICATION';
-type Names = Shared | 'POP_LITE_MESSAGE' | 'LITE_SUBSCRIPTION_CTL';
+type Names = 'POP_LITE_MESSAGE' | 'LITE_SUBSCRIPTION_CTL';
 type PopHeader = Request<Table, 'POP_LITE_MESSAGE'>['header'];
 type AckHeader = Request<Table, 'ACK_MESSAGE'>['header'];
 
@@ -54,16 +54,19 @@ interface Target {
   readonly popMs: number;
 }
 
-export function liteConsumerHandlers(
-  lite: LiteConsumers,
-  ordinary: Pick<Handlers<Table>, Shared>,
-): Pick<Handlers<Table>, Names> {
-  const { journal, parts } = lite;
+export function liteConsumerHandlers(lite: LiteConsumers): Pick<Handlers<Table>, Names> {
   return {
     LITE_SUBSCRIPTION_CTL: ({ body, connection }) => changeSubscriptions(lite, body, connection),
-
     POP_LITE_MESSAGE: (request) => (isOneway(request.command) ? NO_ANSWER : pop(lite, request)),
+  };
+}
 
+export function withLiteConsumers(
+  lite: LiteConsumers,
+  ordinary: Pick<Handlers<Table>, Shared>,
+): Pick<Handlers<Table>, Shared> {
+  const { journal, parts } = lite;
+  return {
     NOTIFICATION: (request) => {
       const { connection, header } = request;
       if (header.isLiteConsumer !== true) return ordinary.NOTIFICATION(request);

@@ -91,11 +91,14 @@ export class LightService {
     if (this.#tick !== undefined) this.journal.append([['removeAll', liteQueueOf(parent), '', 0]]);
   }
 
-  /** Returns false if the store refuses to remove the offsets. */
-  forgetGroup(group: string, withOffsets: boolean): boolean {
+  forgetGroup(group: string): void {
     this.lite.forgetGroup(group);
     this.offsets.forgetResets((_, other) => other === group);
-    if (!withOffsets || this.#tick === undefined) return true;
+  }
+
+  /** Returns false if the store refuses. */
+  removeOffsets(group: string): boolean {
+    if (this.#tick === undefined) return true;
     return this.journal.append([['removeGroup', '', group, 0]]);
   }
 

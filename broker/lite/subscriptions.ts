@@ -8,7 +8,7 @@ import {
 import { clientRequests, Failure, findLiteTopicProblem, liteQueueOf } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
 import type { LightQueue } from '../../store/mod.ts';
-import { MEMORY_PER_NAME } from '../light/parts.ts';
+import { MEMORY_PER_NAME } from '../light/routing.ts';
 import { findOffsetByTime } from '../light/tiered.ts';
 import type { LiteConsumers } from './lite-consumers.ts';
 import { LiteClient, type LiteGroup } from './lite-group.ts';

@@ -20,21 +20,21 @@ type Entry<V> = { readonly key: string; readonly value?: V | undefined };
 type UserPart = Exclude<keyof UserTable, 'dataVersion'>;
 type ValueOf<Table> = Table extends ReadonlyMap<string, infer V> ? V : never;
 
-export interface ChangingTopics {
+interface ChangingTopics {
   takeChange(): Pick<TopicChange, 'changed' | 'removed'>;
 }
 
-export interface ChangingGroups {
+interface ChangingGroups {
   readonly changes: Changes;
   entryOf(group: string): GroupSettings | undefined;
 }
 
-export interface ChangingModes {
+interface ChangingModes {
   readonly changes: Changes;
-  find(topic: string, group: string): RequestModeSetting | undefined;
+  entryOf(key: string): RequestModeSetting | undefined;
 }
 
-export interface ChangingUsers {
+interface ChangingUsers {
   readonly tables: { readonly [P in UserPart]: UsersTable<ValueOf<UserTable[P]>> };
   /** Whether the files may hold passwords in a form that must leave the disk. */
   readonly mayHaveOldKeys: boolean;
@@ -59,6 +59,7 @@ export function topicLines(topics: ChangingTopics): LineFormat<TopicConfigTable,
 export function groupLines(table: ChangingGroups): LineFormat<SubscriptionGroupTable, TableChange> {
   return {
     name: 'groups',
+    changes: [table.changes],
     codec: tableChange,
     takeLine: (versions) => ({
       ...versions,
@@ -80,10 +81,11 @@ export function groupLines(table: ChangingGroups): LineFormat<SubscriptionGroupT
 export function modeLines(table: ChangingModes): LineFormat<RequestModeTable, TableChange> {
   return {
     name: 'modes',
+    changes: [table.changes],
     codec: tableChange,
     takeLine: (versions) => ({
       ...versions,
-      modes: takeEntries(table.changes, (key) => table.find(...halvesOf(key))),
+      modes: takeEntries(table.changes, (key) => table.entryOf(key)),
     }),
     apply(content, lines) {
       const byTopic = new Map(content.messageRequestModeMap);
@@ -102,6 +104,7 @@ export function userLines(users: ChangingUsers): LineFormat<UserTable, TableChan
     takeEntries(changes, (key) => entries.get(key));
   return {
     name: 'users',
+    changes: Object.values(users.tables).map(({ changes }) => changes),
     codec: tableChange,
     takeLine(versions) {
       const { tables } = users;

@@ -16,6 +16,7 @@ import { type Clock, DiskError, type Timer } from '../../runtime/mod.ts';
 import { nextVersion, noVersion } from './data-version.ts';
 import { type LineCodec, LineFile } from './line-file.ts';
 import type { FileParts, MetadataFile } from './metadata-file.ts';
+import type { Changes } from './recent-changes.ts';
 import type { SavedFile } from './table-file.ts';
 
 /** A table up to this size is written whole at each change. */
@@ -24,9 +25,7 @@ const SMALL_TABLE_BYTES = 32 * 1024;
 const CATCH_UP_BYTES_PER_MS = 4;
 
 /** A table without versions of its own gets them from its file. */
-export interface Versioned {
-  readonly dataVersion?: DataVersion | undefined;
-}
+export type Versioned = object & { readonly dataVersion?: DataVersion | undefined };
 
 export interface Line {
   readonly from: DataVersion;
@@ -36,6 +35,8 @@ export interface Line {
 export interface LineFormat<T, L extends Line> {
   readonly name: string;
   readonly codec: LineCodec<L>;
+  /** They keep the changed keys for `takeLine`. */
+  readonly changes?: readonly Changes[];
   /** The changes since the last call. Undefined if the whole table must be written. */
   takeLine(versions: Line): L | undefined;
   /** Returns a copy of `content` with the changes. */

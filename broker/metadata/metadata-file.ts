@@ -32,6 +32,17 @@ export interface TableCodec<T> {
   encodeInParts(table: NoInfer<T>): Iterable<Buffer>;
 }
 
+/** Writes keys that are numbers without quotes. RocketMQ would read quoted queue ids as strings. */
+export function withJavaNumbers<T>(codec: {
+  decode(bytes: Buffer): T;
+  encodeInParts(table: NoInfer<T>, form: 'legacy'): Iterable<Buffer>;
+}): TableCodec<T> {
+  return {
+    decode: (bytes) => codec.decode(bytes),
+    encodeInParts: (table) => codec.encodeInParts(table, 'legacy'),
+  };
+}
+
 export interface FileParts {
   readonly clock: Pick<Clock, 'endOfTurn' | 'wallMs'>;
   readonly disk: Disk;

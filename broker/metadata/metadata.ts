@@ -1,5 +1,5 @@
 /**
- * Topics, groups and offsets on disk, in the `config` folder of the store.
+ * The files of the tables, in the `config` folder of the store.
  *
  * Topics and groups are saved when they change. One save includes all changes made before it began,
  * and callers of `saved` continue when their change is on disk. Consumer offsets and the progress
@@ -9,49 +9,13 @@
  * A failed save is repeated at the next change and every second. Callers of `saved` get the error,
  * so that their request is not answered as successful.
  */
-import {
-  type ConsumerOffsetTable,
-  consumerOffsetTable,
-  type DelayOffsetTable,
-  delayOffsetTable,
-  type LockOwners,
-  lockOwners,
-  type OrderInfoTable,
-  orderInfoTable,
-  type RemovedUnreadTable,
-  type RequestModeTable,
-  removedUnreadTable,
-  requestModeTable,
-  type SubscriptionGroupTable,
-  subscriptionGroupTable,
-  type TierCatalogTable,
-  type TimerMetrics,
-  type TopicConfigTable,
-  type TopicQueueMappingTable,
-  tierCatalogTable,
-  timerMetrics,
-  topicConfigTable,
-  topicQueueMappingTable,
-  type UserTable,
-  userTable,
-} from '../../protocol/bodies/mod.ts';
-import { type DiskError, type Runtime, sleep, type Timer } from '../../runtime/mod.ts';
+import type { ConsumerOffsetTable } from '../../protocol/bodies/mod.ts';
+import { assert, type DiskError, type Runtime, sleep, type Timer } from '../../runtime/mod.ts';
 import { StoreError } from '../../store/mod.ts';
 import { DamageNote } from './damage-note.ts';
-import {
-  type ChangingGroups,
-  type ChangingModes,
-  type ChangingTopics,
-  type ChangingUsers,
-  groupLines,
-  modeLines,
-  topicLines,
-  userLines,
-} from './line-formats.ts';
 import { type Line, LinedFile, type LineFormat, type Versioned } from './lined-file.ts';
 import { MetadataFile, type TableCodec } from './metadata-file.ts';
-import type { Changes } from './recent-changes.ts';
-import { type Saved, TableFile } from './table-file.ts';
+import { type Saved, type SavedFile, TableFile } from './table-file.ts';
 
 const OFFSETS_FILE = 'consumerOffset.json';
 const RETRY_MS = 1000;
@@ -59,22 +23,29 @@ const POLL_MS = 2;
 
 export type SavedTables = Pick<Metadata, 'saved'>;
 
-export interface MetadataTables {
-  readonly topics: Saved<TopicConfigTable> & ChangingTopics;
-  readonly mappings: Saved<TopicQueueMappingTable>;
-  readonly groups: Saved<SubscriptionGroupTable> & ChangingGroups;
-  readonly offsets: Saved<ConsumerOffsetTable> & {
-    readonly onlyInFile?: Partial<ConsumerOffsetTable>;
-  };
-  readonly delays: Saved<DelayOffsetTable>;
-  readonly timerCounts: Saved<TimerMetrics>;
-  readonly modes: Saved<RequestModeTable> & ChangingModes;
-  readonly users: Saved<UserTable> & ChangingUsers;
-  readonly tier: Saved<TierCatalogTable>;
-  readonly losses: Saved<RemovedUnreadTable>;
-  readonly orders: Saved<OrderInfoTable>;
-  /** Undefined if locks are not saved. */
-  readonly locks: Saved<LockOwners> | undefined;
+/** `consumerOffset.json` has a mark for each of these files that existed when it was saved. */
+type Mark = 'hasUsers' | 'hasTier';
+
+export interface FileDeclaration<T, L extends Line> {
+  readonly table: Saved<T>;
+  /** The name in the `config` folder. */
+  readonly file: string;
+  readonly codec: TableCodec<T>;
+  /** For a table that can be large: a change then writes one line, and not the table. */
+  readonly lines?: LineFormat<T, L>;
+  readonly saved: 'atOnce' | 'periodically';
+  /**
+   * When the file must exist. If it is missing then, the broker replays the whole journal.
+   * - `withJournal`: whenever the broker keeps a journal.
+   * - `onceUsed`: it may always be missing. With `AndCurrent`, an outdated version counts as damage.
+   * - a mark: whenever the offsets have that mark.
+   */
+  readonly exists: 'withJournal' | 'onceUsed' | 'onceUsedAndCurrent' | { readonly mark: Mark };
+}
+
+interface OpenFile extends Pick<FileDeclaration<unknown, Line>, 'exists' | 'table'> {
+  readonly name: string;
+  readonly file: TableFile<unknown>;
 }
 
 export interface MetadataParts {
@@ -83,71 +54,19 @@ export interface MetadataParts {
   readonly schedule: () => void;
 }
 
-/** Copies the maps: a save takes several turns, and users and deletions must stay consistent. */
-const usersCodec: TableCodec<UserTable> = {
-  decode: (bytes) => userTable.decode(bytes),
-  encodeInParts: ({ access, deletedUsers, tenants, users, ...rest }) =>
-    userTable.encodeInParts({
-      ...rest,
-      access: access?.size ? new Map(access) : undefined,
-      deletedUsers: new Map(deletedUsers),
-      tenants: tenants?.size ? new Map(tenants) : undefined,
-      users: new Map(users),
-    }),
-};
-
-/** Writes queue ids without quotes. RocketMQ reads quoted ids as strings, and then cannot register. */
-const mappingsCodec: TableCodec<TopicQueueMappingTable> = {
-  decode: (bytes) => topicQueueMappingTable.decode(bytes),
-  encodeInParts: (table) => topicQueueMappingTable.encodeInParts(table, 'legacy'),
-};
-
-/** Queue ids and offsets without quotes, as RocketMQ writes them. */
-const ordersCodec: TableCodec<OrderInfoTable> = {
-  decode: (bytes) => orderInfoTable.decode(bytes),
-  encodeInParts: (table) => orderInfoTable.encodeInParts(table, 'legacy'),
-};
-
 export class Metadata {
   /** `stop` saves this value as `journalOffset`, if all other files can be saved. */
   journalOffsetAtStop: number | undefined;
 
-  readonly #runtime: Pick<Runtime, 'clock' | 'log'>;
-  readonly #topics: TableFile<TopicConfigTable>;
+  readonly #runtime: Runtime;
+  readonly #folder: string;
+  readonly #files: OpenFile[] = [];
   /** Tables that are saved as soon as they change. */
-  readonly #settings: readonly (
-    | TableFile<TopicConfigTable>
-    | TableFile<TopicQueueMappingTable>
-    | TableFile<SubscriptionGroupTable>
-    | TableFile<RequestModeTable>
-    | TableFile<UserTable>
-    | TableFile<TierCatalogTable>
-    | TableFile<RemovedUnreadTable>
-  )[];
-  /** Tables whose changed keys are kept until they are saved. */
-  readonly #lined: readonly { readonly changes: Changes }[];
+  readonly #settings: TableFile<unknown>[] = [];
   /** Offsets, saved every few seconds. */
-  readonly #offsets: readonly (
-    | TableFile<ConsumerOffsetTable>
-    | TableFile<DelayOffsetTable>
-    | TableFile<TimerMetrics>
-    | TableFile<OrderInfoTable>
-    | TableFile<LockOwners>
-  )[];
-  readonly #offsetsFile: TableFile<ConsumerOffsetTable>;
-  readonly #offsetsTable: MetadataTables['offsets'];
-  /** Whether a version of `consumerOffset.json` could be read. */
-  #hasOffsets = false;
-  /** The files that every broker with a metadata journal has. */
-  readonly #journalled: readonly Pick<TableFile<unknown>, 'ensure' | 'isLost'>[];
-  /** This file exists only after the first change of users. */
-  readonly #usersFile: TableFile<UserTable>;
-  /** This file exists only after the first upload. */
-  readonly #tierFile: TableFile<TierCatalogTable>;
-  /** The optional files (users, tier) that existed when the offsets were last saved. */
-  #expected: readonly Pick<TableFile<unknown>, 'isLost'>[] = [];
-  /** This file exists only after the first lock. */
-  readonly #locksFile: TableFile<LockOwners> | undefined;
+  readonly #offsets: TableFile<unknown>[] = [];
+  /** The marks in `consumerOffset.json`; undefined if no version of it could be read. */
+  #marks: Pick<ConsumerOffsetTable, Mark> | undefined;
   #journalOffset: number | undefined;
   readonly #damage: DamageNote;
   readonly #schedule: () => void;
@@ -159,67 +78,52 @@ export class Metadata {
   #isStopped = false;
   readonly #waiting: PromiseWithResolvers<void>[] = [];
 
-  constructor({ runtime, folder, schedule }: MetadataParts, tables: MetadataTables) {
+  constructor({ runtime, folder, schedule }: MetadataParts) {
     this.#runtime = runtime;
+    this.#folder = folder;
     this.#schedule = schedule;
     this.#damage = new DamageNote(runtime.disk, folder);
-    const { topics, mappings, groups, offsets, delays, timerCounts, locks, modes, users } = tables;
-    const fileOf = <T>(name: string, codec: TableCodec<T>) =>
-      new MetadataFile(runtime, `${folder}/${name}`, codec);
-    const open = <T>(name: string, codec: TableCodec<T>, table: Saved<T>): TableFile<T> =>
-      new TableFile(table, fileOf(name, codec), runtime.log);
-    const openLined = <T extends Versioned, L extends Line>(
-      file: MetadataFile<T>,
-      table: Saved<T>,
-      format: LineFormat<T, L>,
-    ): TableFile<T> => new TableFile(table, new LinedFile(runtime, file, format), runtime.log);
-    this.#topics = openLined(fileOf('topics.json', topicConfigTable), topics, topicLines(topics));
-    this.#usersFile = openLined(fileOf('gantry-users.json', usersCodec), users, userLines(users));
-    this.#lined = [groups, modes, ...Object.values(users.tables)];
-    this.#tierFile = open('gantry-tier.json', tierCatalogTable, tables.tier);
-    const always = [
-      this.#topics,
-      open('topicQueueMapping.json', mappingsCodec, mappings),
-      openLined(
-        fileOf('subscriptionGroup.json', subscriptionGroupTable),
-        groups,
-        groupLines(groups),
-      ),
-      openLined(fileOf('messageRequestMode.json', requestModeTable), modes, modeLines(modes)),
-    ];
-    const lossesFile = open('gantry-removed-unread.json', removedUnreadTable, tables.losses);
-    this.#settings = [...always, this.#usersFile, this.#tierFile, lossesFile];
-    this.#offsetsTable = offsets;
-    const delaysFile = open('delayOffset.json', delayOffsetTable, delays);
-    const offsetsFile = open(OFFSETS_FILE, this.#offsetsCodec(), offsets);
-    this.#offsetsFile = offsetsFile;
-    this.#journalled = [...always, delaysFile, offsetsFile];
-    this.#locksFile = locks && open('gantry-locks.json', lockOwners, locks);
-    this.#offsets = [
-      delaysFile,
-      offsetsFile,
-      open('timermetrics', timerMetrics, timerCounts),
-      open('consumerOrderInfo.json', ordersCodec, tables.orders),
-      ...(this.#locksFile === undefined ? [] : [this.#locksFile]),
-    ];
   }
 
-  load(): void {
-    for (const file of [...this.#settings, ...this.#offsets]) {
-      try {
-        file.load();
-      } catch (error) {
-        if (error instanceof StoreError) this.#damage.note(file.path);
-        throw error;
-      }
+  /** Loads the table, and saves it from now on. Throws a `StoreError` if its file is damaged. */
+  open<T extends Versioned, L extends Line>(declaration: FileDeclaration<T, L>): TableFile<T> {
+    const { codec, exists, file: name, lines, saved, table } = declaration;
+    const whole = new MetadataFile(this.#runtime, `${this.#folder}/${name}`, codec);
+    const stored: SavedFile<T> = lines ? new LinedFile(this.#runtime, whole, lines) : whole;
+    const file = new TableFile(table, stored, this.#runtime.log);
+    try {
+      file.load();
+    } catch (error) {
+      if (error instanceof StoreError) this.#damage.note(file.path);
+      throw error;
     }
     // What was loaded is no change.
-    for (const { changes } of this.#lined) changes.takeUnsaved();
+    for (const changes of lines?.changes ?? []) changes.takeUnsaved();
+    this.#files.push({ name, file, table, exists });
+    (saved === 'atOnce' ? this.#settings : this.#offsets).push(file);
+    return file;
   }
 
-  /** False if the loaded table may lack the newest topics. */
-  get hasAllTopics(): boolean {
-    return this.#topics.isWhole;
+  /** The codec of `consumerOffset.json`, which also holds `journalOffset` and the marks. */
+  withJournalOffset(
+    codec: TableCodec<ConsumerOffsetTable>,
+    offsets: { readonly onlyInFile: Partial<ConsumerOffsetTable> },
+  ): TableCodec<ConsumerOffsetTable> {
+    return {
+      decode: (bytes) => {
+        const table = codec.decode(bytes);
+        this.#journalOffset = table.journalOffset;
+        this.#marks = { hasUsers: table.hasUsers, hasTier: table.hasTier };
+        return table;
+      },
+      encodeInParts: (table) => {
+        const marks = this.#files.flatMap(({ exists, file }) =>
+          typeof exists === 'string' ? [] : [[exists.mark, file.isWhole || undefined] as const],
+        );
+        const own = { ...Object.fromEntries(marks), journalOffset: this.#journalOffset };
+        return codec.encodeInParts({ ...table, ...own, ...offsets.onlyInFile });
+      },
+    };
   }
 
   /**
@@ -232,7 +136,7 @@ export class Metadata {
   }
 
   set journalOffset(offset: number | undefined) {
-    this.#offsetsTable.isUnsaved ||= offset !== this.#journalOffset;
+    this.#offsetsFile.table.isUnsaved ||= offset !== this.#journalOffset;
     // The offset advances only when all tables are on disk, so any damage is repaired by now.
     if ((offset ?? 0) > (this.#journalOffset ?? Infinity)) this.#damage.forget();
     this.#journalOffset = offset;
@@ -240,18 +144,20 @@ export class Metadata {
 
   /** Whether a damaged file may lack entries that the journal has. */
   get lacksJournalled(): boolean {
-    if (!this.#hasOffsets || this.#damage.has(OFFSETS_FILE)) return true;
-    const lacksLocks = this.#locksFile?.isOutdated === true;
-    const isDamaged =
-      lacksLocks ||
-      this.#damage.has() ||
-      [...this.#journalled, ...this.#expected].some(({ isLost }) => isLost);
+    const marks = this.#marks;
+    if (marks === undefined || this.#damage.has(OFFSETS_FILE)) return true;
+    const isLacking = ({ exists, file }: OpenFile): boolean => {
+      if (exists === 'onceUsed') return false;
+      if (exists === 'onceUsedAndCurrent') return file.isOutdated;
+      return file.isLost && (exists === 'withJournal' || marks[exists.mark] === true);
+    };
+    const isDamaged = this.#damage.has() || this.#files.some(isLacking);
     return this.#journalOffset !== undefined && isDamaged;
   }
 
   /** Creates the files of all the journal's tables, so that a missing file later indicates damage. */
   ensureJournalled(): void {
-    for (const file of this.#journalled) file.ensure();
+    for (const { exists, file } of this.#files) if (exists === 'withJournal') file.ensure();
     this.#schedule();
   }
 
@@ -308,39 +214,24 @@ export class Metadata {
     this.#timer?.cancel();
     this.#retry?.cancel();
     const errors = [...this.#settings, ...this.#offsets]
-      .filter((file) => file !== this.#offsetsFile)
+      .filter((file) => file !== this.#offsetsFile.file)
       .map((file) => file.saveNow());
     const isSaved = errors.every((error) => error === undefined);
     if (isSaved && this.journalOffsetAtStop !== undefined) {
       this.journalOffset = this.journalOffsetAtStop;
     }
-    const failed = [...errors, this.#offsetsFile.saveNow()].find((error) => error !== undefined);
+    const failed = [...errors, this.#offsetsFile.file.saveNow()].find(
+      (error) => error !== undefined,
+    );
     if (failed === undefined) this.#damage.forget();
     this.#settleWaiting(this.#waiting.splice(0), failed);
     return failed === undefined;
   }
 
-  #offsetsCodec(): TableCodec<ConsumerOffsetTable> {
-    return {
-      decode: (bytes) => {
-        const table = consumerOffsetTable.decode(bytes);
-        this.#journalOffset = table.journalOffset;
-        this.#expected = [
-          ...(table.hasUsers === true ? [this.#usersFile] : []),
-          ...(table.hasTier === true ? [this.#tierFile] : []),
-        ];
-        this.#hasOffsets = true;
-        return table;
-      },
-      encodeInParts: (table) =>
-        consumerOffsetTable.encodeInParts({
-          ...table,
-          hasUsers: this.#usersFile.isWhole || undefined,
-          hasTier: this.#tierFile.isWhole || undefined,
-          journalOffset: this.#journalOffset,
-          ...this.#offsetsTable.onlyInFile,
-        }),
-    };
+  get #offsetsFile(): OpenFile {
+    const found = this.#files.find(({ name }) => name === OFFSETS_FILE);
+    assert(found !== undefined, 'a table of offsets');
+    return found;
   }
 
   async #saveSettings(): Promise<void> {

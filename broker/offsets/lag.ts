@@ -29,6 +29,19 @@ const [OFFSETS, QUEUE_IDS] = [2 ** 36, 2 ** 17];
 /** A measurement is reused for this time, because a scrape reads one metric after the other. */
 const VALID_MS = 1000;
 
+/** Lag in queues without ordinary offsets. Both methods yield undefined where they should pause. */
+export interface OtherLags {
+  all(): Generator<{ group: string; parent: string; messages: number } | undefined>;
+  recent(group: string): Generator<undefined, OtherLag | undefined>;
+}
+
+interface OtherLag {
+  /** The topic under which the lag is shown. */
+  readonly parent: string;
+  readonly messages: number;
+  readonly oldest: readonly { readonly earliestUnconsumedTimestamp: number }[];
+}
+
 export interface Lag {
   readonly labels: Readonly<Record<'consumer_group' | 'topic' | 'is_retry' | 'is_system', string>>;
   readonly hasMembers: boolean;

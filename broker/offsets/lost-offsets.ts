@@ -28,11 +28,12 @@ import { type Clock, type Log, SampledWarning, type Timer } from '../../runtime/
 import type { QueueStore } from '../../store/mod.ts';
 import type { Consumers } from '../clients/consumers.ts';
 import { type RetentionOptions, usualRetentionHours } from '../options/tier.ts';
+import type { FindArchive } from '../storing/archive.ts';
 import type { Topics } from '../topics/topics.ts';
 import type { ConsumerOffsets } from './consumer-offsets.ts';
 import type { GroupQueue, Queue } from './group-queue.ts';
 import { lossAfter, type Takeover } from './loss-watch.ts';
-import { QueueEnds, type TieredEnds } from './queue-ends.ts';
+import { QueueEnds } from './queue-ends.ts';
 import { type Lookups, type PullAnswer, ReaderChecks, type SetBack } from './reader-checks.ts';
 import { SavedCommits } from './saved-commits.ts';
 import { TrustedGroups } from './trusted-groups.ts';
@@ -52,6 +53,7 @@ export interface LostOffsetsParts {
   readonly log: Log;
   readonly config: RetentionOptions;
   readonly memoryBytes: number;
+  readonly findArchive: FindArchive;
   readonly store: QueueStore;
   readonly topics: Pick<Topics, 'find'>;
   readonly consumers: Pick<Consumers, 'find'>;
@@ -71,7 +73,6 @@ interface Checks {
 }
 
 export class LostOffsets {
-  tieredEnds: TieredEnds | undefined;
   readonly #parts: LostOffsetsParts;
   readonly #warning: SampledWarning;
   #checks: Checks | undefined;
@@ -114,7 +115,7 @@ export class LostOffsets {
   stop(): void {
     this.#timer?.cancel();
     this.#checks?.commits.stop();
-    this.tieredEnds?.prepare();
+    this.#parts.findArchive()?.pastEnds.prepare();
     this.#checks = undefined;
   }
 
@@ -204,7 +205,10 @@ export class LostOffsets {
     const { clock, consumers, memoryBytes, offsets, replication, store, topics } = this.#parts;
     const warning = this.#warning;
     const entriesMax = memoryBytes / MEMORY_PER_ENTRY;
-    const ends = new QueueEnds({ store, topics, tiered: this.tieredEnds }, logEnd);
+    const ends = new QueueEnds(
+      { store, topics, tiered: this.#parts.findArchive()?.pastEnds },
+      logEnd,
+    );
     ends.prepare();
     const commits = new SavedCommits({ clock, topics, offsets, warning });
     const readers = new ReaderChecks({

@@ -1,16 +1,11 @@
 /** The end of each queue at the time when the log's end was lost. Lower offsets are still valid. */
 import { firstFrom, type QueueStore, searchQueue } from '../../store/mod.ts';
+import type { ArchivedEnds } from '../storing/archive.ts';
 import type { Topics } from '../topics/topics.ts';
 import type { Queue } from './group-queue.ts';
 
-/** See `tier/past-ends.ts`. */
-export interface TieredEnds {
-  prepare(logOffset?: number): void;
-  find(topic: string, queueId: number): number | undefined;
-}
-
 interface QueueEndsParts {
-  readonly tiered: TieredEnds | undefined;
+  readonly tiered: ArchivedEnds | undefined;
   readonly store: QueueStore;
   readonly topics: Pick<Topics, 'find'>;
 }

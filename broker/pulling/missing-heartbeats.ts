@@ -8,11 +8,9 @@ type PullRequest = Request<Table, 'PULL_MESSAGE'>;
 
 export function withMissingHeartbeats(
   refresh: SubscriptionRefresh,
-  handlers: Partial<Handlers<Table>>,
+  { PULL_MESSAGE: pull }: Handlers<Table>,
 ): Partial<Handlers<Table>> {
-  const { PULL_MESSAGE: pull } = handlers as Handlers<Table>;
   return {
-    ...handlers,
     PULL_MESSAGE: (request) => {
       const { connection, header } = request;
       const reading = { group: header.consumerGroup, topic: header.topic };

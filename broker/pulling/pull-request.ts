@@ -10,8 +10,7 @@ import type { KnownTerms } from './known-terms.ts';
 import type { PullParts } from './pull-parts.ts';
 import type { PermitParts } from './pull-permit.ts';
 
-export const pullNames = ['PULL_MESSAGE', 'LITE_PULL_MESSAGE'] as const;
-export type PullName = (typeof pullNames)[number];
+export type PullName = 'PULL_MESSAGE' | 'LITE_PULL_MESSAGE';
 
 export interface PullHandlerParts extends PullParts, PermitParts {
   readonly role: PullParts['role'] & PermitParts['role'];

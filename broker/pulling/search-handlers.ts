@@ -19,6 +19,7 @@ import {
 import type { Handlers, ServerConnection } from '../../remoting/mod.ts';
 import type { KeyQuery, LogStore, SearchStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
+import type { FindArchive, Hits, KeyKind } from '../storing/archive.ts';
 import { findMessage } from '../storing/named-messages.ts';
 import { bodyOf } from './lookup-handlers.ts';
 
@@ -28,21 +29,7 @@ type Header = RequestHeader<Table, 'QUERY_MESSAGE'>;
 export interface SearchParts {
   readonly config: BrokerConfig;
   readonly store: LogStore & SearchStore;
-  readonly tiering: { readonly search: TieredSearch | undefined };
-}
-
-interface TieredSearch {
-  findRecord(logOffset: number): Promise<Buffer | undefined>;
-  find(query: KeyQuery & Kind & { before: number; bytesMax: number }): Promise<Hits>;
-}
-
-type Kind = Readonly<Record<'isTag' | 'isUnique', boolean>>;
-
-interface Hits {
-  /** The newest record is first. */
-  readonly records: Buffer[];
-  /** True if the search ran out of time, so that older messages may be missing. */
-  readonly isCut: boolean;
+  readonly findArchive: FindArchive;
 }
 
 type TagHits = Awaited<ReturnType<SearchStore['tags']['find']>>;
@@ -91,16 +78,17 @@ export function searchHandlers(parts: SearchParts): Pick<Handlers<Table>, 'QUERY
 }
 
 async function addTiered(
-  { tiering }: SearchParts,
-  query: KeyQuery & Kind,
+  { findArchive }: SearchParts,
+  query: KeyQuery & KeyKind,
   { isFull, logStart, records }: InLog,
 ): Promise<Hits> {
   // A unique key identifies one message. Skip tiered storage if the message was found in the log.
   const hitsMax = query.isUnique && records.length > 0 ? 0 : query.hitsMax - records.length;
-  if (tiering.search === undefined || isFull || hitsMax <= 0) return { records, isCut: false };
+  const search = findArchive()?.search;
+  if (search === undefined || isFull || hitsMax <= 0) return { records, isCut: false };
   const before = Math.min(logStart, query.before ?? logStart);
   const bytesMax = ANSWER_BYTES_MAX - bytesOf(records);
-  const older = await tiering.search.find({ ...query, before, bytesMax, hitsMax });
+  const older = await search.find({ ...query, before, bytesMax, hitsMax });
   const all = [...records, ...older.records];
   while (all.length > 1 && bytesOf(all) > ANSWER_BYTES_MAX) all.pop();
   return { records: all, isCut: older.isCut };
@@ -130,7 +118,10 @@ function requireType({ _UNIQUE_KEY_QUERY: isUnique, indexType }: Header): string
   );
 }
 
-async function queryOf({ config, store, tiering }: SearchParts, header: Header): Promise<KeyQuery> {
+async function queryOf(
+  { config, findArchive, store }: SearchParts,
+  header: Header,
+): Promise<KeyQuery> {
   const query = {
     topic: header.topic,
     key: header.key,
@@ -146,7 +137,7 @@ async function queryOf({ config, store, tiering }: SearchParts, header: Header):
   const isTiered = logOffset < store.minOffset;
   const last = decodeAny(
     await (isTiered
-      ? tiering.search?.findRecord(logOffset)
+      ? findArchive()?.search?.findRecord(logOffset)
       : store.whenLoaded(() => store.findRecord(logOffset))),
   );
   if (last?.topic === header.topic && hasId(last, messageId)) {

@@ -74,7 +74,7 @@ export interface RegistrationParts {
    * deleted topics from the routes.
    */
   readonly hasTenant?: (topic: string) => boolean;
-  readonly siteFields?: () => SiteFields | undefined;
+  readonly routeFields?: () => SiteFields | undefined;
   readonly address: Address;
 }
 
@@ -102,7 +102,7 @@ export class Registration {
     parts.topics.listen((changed, removed) => {
       const names = changed.map(({ name }) => name);
       // A standby reports deleted topics itself, because tools update only the primary's name servers.
-      const isCopy = parts.siteFields?.()?.primaryAddr !== undefined;
+      const isCopy = parts.routeFields?.()?.primaryAddr !== undefined;
       const gone = removed.filter(
         ({ name }) => isCopy || (parts.role.isMaster && parts.hasTenant?.(name)),
       );
@@ -270,8 +270,8 @@ export class Registration {
 
   /** The changed topics, if a request of its own can tell a name server all about each. */
   #findSingles(nameServer: Address, scope: Scope): Topic[] | undefined {
-    const { config, role, siteFields, topics } = this.#parts;
-    if (!config.enableSingleTopicRegister || !role.isMaster || siteFields?.()) return undefined;
+    const { config, role, routeFields, topics } = this.#parts;
+    if (!config.enableSingleTopicRegister || !role.isMaster || routeFields?.()) return undefined;
     if (typeof scope === 'string' || scope.size === 0 || scope.size > SINGLES_MAX) return undefined;
     if (this.#deleted.get(nameServer)?.size) return undefined;
     const changed = [...scope].flatMap((name) => topics.find(name) ?? []);
@@ -351,7 +351,7 @@ export class Registration {
         compressed: false,
         deletedTopics,
         siteName: config.siteName || undefined,
-        ...this.#parts.siteFields?.(),
+        ...this.#parts.routeFields?.(),
         bodyCrc32: crc32(body, 0, body.length),
         isPart: sent.length < this.#parts.topics.size,
       },
@@ -379,8 +379,8 @@ export class Registration {
 
   /** Name servers use a slave's topics only if it may act as master or is at a standby site. */
   get #decidesRoutes(): boolean {
-    const { config, role, siteFields } = this.#parts;
-    const isOfStandby = siteFields?.()?.primaryAddr !== undefined;
+    const { config, role, routeFields } = this.#parts;
+    const isOfStandby = routeFields?.()?.primaryAddr !== undefined;
     return role.isMaster || config.enableSlaveActingMaster || isOfStandby;
   }
 

@@ -19,7 +19,7 @@ import type {
 import { brokerRequests, halvesOf, isSystemGroup, isSystemTopic } from '../../protocol/mod.ts';
 import { type Log, type Slices, visitInSlices } from '../../runtime/mod.ts';
 import type { ReplicaStore } from '../../store/mod.ts';
-import type { Tables } from '../journal/tables.ts';
+import type { PolledTables } from '../journal/tables.ts';
 import { isShared } from './log-comparison.ts';
 import { type PolledMaster, requireFollowed, runFor } from './master-tables.ts';
 
@@ -34,7 +34,7 @@ export interface CopyParts extends Pick<PolledMaster, 'client' | 'clock'> {
   readonly log: Log;
   readonly store: ReplicaStore;
   /** This is a function because the tables need the intake, which is created after replication. */
-  readonly tables: () => Tables;
+  readonly tables: () => PolledTables;
   /** Whether this slave is connected to the master's log. */
   readonly followsLog: () => boolean;
 }
@@ -52,7 +52,7 @@ interface MissingTopic {
 
 export class CopiedTables {
   readonly #parts: CopyParts;
-  readonly #tables: Tables;
+  readonly #tables: PolledTables;
   /** `#copied`: the keys that came from a master. `#listed`: the keys in this round's lists. */
   readonly #copied: Record<ListName, Set<string>>;
   #listed: Partial<Record<ListName, Set<string>>> = {};
@@ -127,7 +127,7 @@ export class CopiedTables {
   copyModes({ messageRequestModeMap }: RequestModeTable): Slices {
     const modes = messageRequestModeMap.values().flatMap((groups) => groups.values());
     const entries = modes.map((one) => [`${one.topic}@${one.consumerGroup}`, one] as const);
-    return this.#list('modes', entries, this.#tables.modes.setEntry);
+    return this.#list('modes', entries, (key, mode) => this.#tables.modes.setEntry(key, mode));
   }
 
   /** Removes entries that this round's lists lack. The lists date from log offsets `from` to `to`. */

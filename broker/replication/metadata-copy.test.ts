@@ -14,13 +14,12 @@ import { simulated } from '../../simulation/mod.ts';
 import { RequestModes } from '../clients/request-modes.ts';
 import { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import { DelayProgress } from '../delays/delay-progress.ts';
-import { type TableParts, tablesOf } from '../journal/tables.ts';
+import { type PolledTables, topicsTable } from '../journal/tables.ts';
 import { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import { QueueMappings } from '../static-topics/queue-mappings.ts';
 import type { StoredTopics } from '../topics/topic.ts';
 import { newTopic } from '../topics/topic-config.ts';
 import { Topics } from '../topics/topics.ts';
-import { Users } from '../users/users.ts';
 import { CopiedTables, type CopyParts } from './copied-tables.ts';
 import { MetadataCopy } from './metadata-copy.ts';
 
@@ -29,11 +28,12 @@ const MASTER = { host: '127.0.0.1', port: 10911 };
 const newTopics = () =>
   new Topics(() => 0, { setCleanup() {}, useBatches() {} } as unknown as StoredTopics);
 
-function tablesWith(given: Partial<TableParts> = {}) {
-  const { topics = newTopics() } = given;
-  const tables = tablesOf({
-    topics,
-    mappings: given.mappings ?? new QueueMappings(() => 0, topics),
+function tablesWith(
+  given: Partial<Omit<PolledTables, 'topics'> & { topics: Topics; mappings: QueueMappings }> = {},
+) {
+  const { topics = newTopics(), mappings = new QueueMappings(() => 0, topics), ...others } = given;
+  const tables: PolledTables = {
+    topics: topicsTable(topics, mappings, [], () => undefined),
     groups: new SubscriptionGroups(
       () => 0,
       () => false,
@@ -41,9 +41,8 @@ function tablesWith(given: Partial<TableParts> = {}) {
     offsets: new ConsumerOffsets(() => 0),
     delays: new DelayProgress(() => 0),
     modes: new RequestModes(),
-    users: new Users({} as never, {} as never),
-    ...given,
-  } as TableParts);
+    ...others,
+  };
   return () => tables;
 }
 

@@ -25,7 +25,7 @@ const SHARED_OPTIONS = ['brokerName', 'mappedFileSizeCommitLog', 'timerPrecision
 
 interface Parts {
   readonly replication: Replication;
-  readonly light: { prepareReplica(): Promise<void> };
+  readonly prepareCopy: () => Promise<unknown>;
   readonly securedStore: { readonly isSecured: boolean };
   /** Whether a broker signed the request. With `accessLogOnly`, unsigned requests get here too. */
   readonly isFromBroker: (command: Command) => boolean;
@@ -33,7 +33,7 @@ interface Parts {
 
 export function copyHandlers({
   isFromBroker,
-  light,
+  prepareCopy,
   replication,
   securedStore,
 }: Parts): GroupHandlers {
@@ -60,7 +60,7 @@ export function copyHandlers({
       store.rawLog.noteCopies();
       const source = core.isAtStandby
         ? await prepareAtStandby(replication, header)
-        : await prepareAtMaster(replication, light, header);
+        : await prepareAtMaster(replication, prepareCopy, header);
       const { isSync, mayLackTail = false, startMs } = replication.elections;
       const log = {
         minOffset: store.minOffset,
@@ -99,12 +99,12 @@ type Wanted = RequestHeader<typeof brokerRequests, 'PREPARE_REPLICA'>;
 
 async function prepareAtMaster(
   { core, journal }: Replication,
-  light: Parts['light'],
+  prepareCopy: Parts['prepareCopy'],
   { isOtherSite = false, needsSnapshot }: Wanted,
 ): Promise<Prepared> {
   if (core.isFeeding) return { isFeeding: true };
   if (!needsSnapshot && journal().isOn) return {};
-  const [snapshot] = await Promise.all([journal().writeSnapshot(), light.prepareReplica()]);
+  const [snapshot] = await Promise.all([journal().writeSnapshot(), prepareCopy()]);
   // Wait until no election can truncate the snapshot. A standby's replicas would miss a truncation.
   if (isOtherSite && snapshot !== undefined) await journal().safe();
   return { ...snapshot };

@@ -1,15 +1,15 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { MetricsRegistry } from '../../metrics/mod.ts';
 import { encodeBatch, Failure } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import { Simulation } from '../../simulation/mod.ts';
 import { brokerConfig, sendHeader } from '../../test/fakes/broker-world.ts';
 import { byLevel } from '../../test/levels/level.ts';
-import { type BrokerParts, openParts } from '../composition/components.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import { handlersOf } from '../kernel/pipeline.ts';
+import { openBroker } from '../main.ts';
 import { newTopic } from '../topics/topic-config.ts';
-import { sendHandlers } from './send.ts';
 
 const MiB = 1_048_576;
 const client = {
@@ -18,13 +18,13 @@ const client = {
   remote: { host: '127.0.0.1', port: 1 },
 } as unknown as ServerConnection;
 
-function send(parts: BrokerParts, name: 'SEND_MESSAGE' | 'SEND_BATCH_MESSAGE', body: Buffer): void {
+function send(kernel: Kernel, name: 'SEND_MESSAGE' | 'SEND_BATCH_MESSAGE', body: Buffer): void {
   const header = sendHeader({ batch: name === 'SEND_BATCH_MESSAGE' });
   // Oneway, so that no answer is sent.
   const command = { code: 0, flag: 2, opaque: 1 } as never;
-  const handler = sendHandlers(parts.sending)[name];
+  const handler = handlersOf(kernel)[name];
   try {
-    void handler({ name, header, body, command, connection: client } as never);
+    void handler?.({ name, header, body, command, connection: client } as never);
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
   }
@@ -42,28 +42,19 @@ async function storedOf(diskBytes: number, alone: number[], items: number[]): Pr
       'maxMessageSize=16000000',
       'flushDiskType=ASYNC_FLUSH',
     ]);
-    const parts = await openParts(runtime, config, {
-      registry: new MetricsRegistry(),
-      schedule: () => undefined,
-      dropTopic: () => undefined,
-      membershipPorts: {
-        onMaster: () => undefined,
-        onCutOff: () => undefined,
-        isListed: () => true,
-      },
-    });
-    parts.tables.topics.create(newTopic('orders', 1));
-    parts.tables.topics.saving()();
-    for (const bytes of alone) send(parts, 'SEND_MESSAGE', Buffer.alloc(bytes));
+    const kernel = await openBroker(runtime, config, {});
+    kernel.topics.create(newTopic('orders', 1));
+    kernel.topics.saving()();
+    for (const bytes of alone) send(kernel, 'SEND_MESSAGE', Buffer.alloc(bytes));
     const batch = items.map((bytes) => ({
       flag: 0,
       body: Buffer.alloc(bytes),
       properties: Buffer.alloc(0),
     }));
-    send(parts, 'SEND_BATCH_MESSAGE', encodeBatch(batch));
-    parts.store.commit();
-    const stored = parts.tables.topics.find('orders')?.stored.queue(0).maxOffset ?? 0;
-    await parts.store.close();
+    send(kernel, 'SEND_BATCH_MESSAGE', encodeBatch(batch));
+    kernel.store.commit();
+    const stored = kernel.topics.find('orders')?.stored.queue(0).maxOffset ?? 0;
+    await kernel.store.close();
     return stored;
   };
   return simulation.settle(run(host.boot()));

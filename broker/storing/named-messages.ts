@@ -9,12 +9,12 @@
 import { type Command, Failure } from '../../protocol/mod.ts';
 import type { ServerConnection, ServerParts } from '../../remoting/mod.ts';
 import type { LogStore, RecordStore } from '../../store/mod.ts';
+import type { FindArchive } from './archive.ts';
 
 interface NamedMessageParts {
   readonly store: LogStore & RecordStore;
-  readonly tiering: {
-    readonly search: { findRecord(logOffset: number): Promise<Buffer | undefined> } | undefined;
-  };
+  readonly findArchive: FindArchive;
+  readonly server: { readonly access: ServerParts['access'] };
 }
 
 interface Naming {
@@ -37,8 +37,6 @@ export function beingRepaired(logOffset: number): Failure {
 }
 
 export class NamedMessages {
-  /** The access check of the broker's ports, if it has one. */
-  access: ServerParts['access'];
   readonly #parts: NamedMessageParts;
   readonly #unchecked = new WeakSet<Command>();
   #checking: { readonly tiered: Buffer | undefined } | undefined;
@@ -72,13 +70,13 @@ export class NamedMessages {
   }
 
   #isTiered(logOffset: number): boolean {
-    const { store, tiering } = this.#parts;
-    return tiering.search !== undefined && logOffset >= 0 && logOffset < store.minOffset;
+    const { findArchive, store } = this.#parts;
+    return findArchive()?.search !== undefined && logOffset >= 0 && logOffset < store.minOffset;
   }
 
   async #findTiered(logOffset: number): Promise<Buffer | undefined> {
     return this.#isTiered(logOffset)
-      ? await this.#parts.tiering.search?.findRecord(logOffset)
+      ? await this.#parts.findArchive()?.search?.findRecord(logOffset)
       : undefined;
   }
 
@@ -93,7 +91,7 @@ export class NamedMessages {
     if (tiered === undefined && !this.#unchecked.has(command)) return;
     this.#checking = { tiered };
     try {
-      const refusal = this.access?.(command, connection);
+      const refusal = this.#parts.server.access?.(command, connection);
       if (refusal instanceof Promise) {
         throw new Failure('SystemBusy', 'Cannot check the caller now: ask again');
       }

@@ -89,9 +89,9 @@ export class Tiering {
   search: TieredSearch | undefined;
   light: LightReads | undefined;
   readonly pastEnds: PastEnds;
-  onLightLoaded: (name: string) => void = () => undefined;
-  /** The keys of the tiered files that only a lost tail lists. */
-  lostKeyIds = (): readonly string[] => [];
+  readonly #lightListeners: ((name: string) => void)[] = [];
+  /** Each lists the keys of tiered files that the catalog does not have. */
+  readonly #otherKeyIds: (() => readonly string[])[] = [];
   readonly #uploads: Uploads;
   readonly #stopping = new AbortController();
   #isUsed = false;
@@ -154,10 +154,19 @@ export class Tiering {
     role.whileMaster({ start: () => this.#lead(), stop: () => this.#term?.abort() });
   }
 
+  /** Calls `listener` whenever messages of a light queue have been loaded. */
+  onLightLoaded(listener: (name: string) => void): void {
+    this.#lightListeners.push(listener);
+  }
+
+  alsoNeedKeys(listKeyIds: () => readonly string[]): void {
+    this.#otherKeyIds.push(listKeyIds);
+  }
+
   /** Ids of the encryption keys that tiered messages need; undefined if tiered storage is not in use. */
   get keyIds(): readonly string[] | undefined {
     if (!this.#isUsed) return undefined;
-    const ofLost = this.lostKeyIds().filter((id) => id !== NO_KEY);
+    const ofLost = this.#otherKeyIds.flatMap((list) => list()).filter((id) => id !== NO_KEY);
     return [...new Set(this.#sums.keyIds.concat(this.#uploads.keyId ?? [], ofLost))];
   }
 
@@ -241,7 +250,9 @@ export class Tiering {
       history: new LightHistory(this.search),
       cacheBytes: config.tierCacheBytes * LIGHT_SHARE,
       cutoffMsOf: retention.lightCutoffMs,
-      onLoaded: (name) => this.onLightLoaded(name),
+      onLoaded: (name) => {
+        for (const listener of this.#lightListeners) listener(name);
+      },
     });
     // Open the bucket early, so that the first reader does not wait for its libraries to load.
     this.#bucket.open().catch(onFailure);

@@ -32,14 +32,11 @@ interface Tables {
 
 type Messages = Pick<AccessParts, 'namedMessages' | 'store'>;
 
-const LOOKUPS = ['QUERY_MESSAGE', 'VIEW_MESSAGE_BY_ID', 'PEEK_MESSAGE'] as const;
-/** Requests that applications use too. They are audited only for a person or the tools' group. */
-const CONSUMING = ['PULL_MESSAGE', 'LITE_PULL_MESSAGE', 'POP_MESSAGE', 'POP_LITE_MESSAGE'] as const;
-const READS = new Map<number, { readonly request: string; readonly isLookup: boolean }>(
-  [...LOOKUPS, ...CONSUMING].map((request, at) => [
-    brokerRequests[request].code,
-    { request, isLookup: at < LOOKUPS.length },
-  ]),
+/** By request code. Applications use the `ofTools` ones too, so those need a person or the tools' group. */
+const READS = new Map(
+  Object.entries(brokerRequests)
+    .filter(([, { handling }]) => handling.readAudit !== 'never')
+    .map(([request, { code, handling }]) => [code as number, { request, ...handling }]),
 );
 const TEXT_LENGTH_MAX = 255;
 
@@ -68,7 +65,7 @@ export class AuditedReads {
       if (read === undefined) return refusal;
       const { fields } = command;
       if (
-        read.isLookup ||
+        read.readAudit === 'always' ||
         fields[PERSON] !== undefined ||
         fields['consumerGroup'] === TOOLS_GROUP
       ) {

@@ -31,7 +31,7 @@ interface RotationParts extends WaitParts {
   readonly backups:
     | { readonly keyIds: readonly string[] | undefined; readonly missingKey: string | undefined }
     | undefined;
-  readonly tiering: { readonly keyIds: readonly string[] | undefined };
+  readonly tiering: { readonly keyIds: readonly string[] | undefined } | undefined;
   readonly schedule: () => void;
 }
 
@@ -136,7 +136,7 @@ export class KeyRotation {
     const possible = journal.isOn && !this.#hasCurrentTables ? this.#keys.ids : [];
     const ofTable = (ids: readonly string[]) => [...new Set([...ids, ...possible])].sort();
     return {
-      ...(tiering.keyIds && { tier: ofTable(tiering.keyIds) }),
+      ...(tiering?.keyIds && { tier: ofTable(tiering.keyIds) }),
       backups: backups === undefined ? [] : (backups.keyIds ?? this.#keys.ids).toSorted(),
       passwords: ofTable([...users.keyIds, ...users.savedKeyIds]),
     };
@@ -150,7 +150,7 @@ export class KeyRotation {
       return [
         { labels: { data: 'passwords' }, value: Number(isMissing) },
         { labels: { data: 'backups' }, value: Number(backups?.missingKey !== undefined) },
-        ...(tiering.keyIds === undefined
+        ...(tiering?.keyIds === undefined
           ? []
           : [
               { labels: { data: 'tier' }, value: Number(this.#lacking(tiering.keyIds).length > 0) },

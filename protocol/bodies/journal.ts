@@ -103,14 +103,7 @@ export const tableChange = body({
 });
 export type TableChange = BodyOf<typeof tableChange>;
 
-/** The fields are applied in the order of this list. A reader ignores unknown fields. */
-export const journalRecord = body({
-  /** Begins a snapshot: the records from here to `endsSnapshot` contain every existing key. */
-  beginsSnapshot: maybe(bool),
-  /** Begins a repair snapshot, which omits queues and ends at `endsSpare`. Its records have flag 1. */
-  beginsSpare: maybe(bool),
-  /** These topics were deleted with their messages and offsets. */
-  deletedTopics: maybe(listOf(text)),
+const tables = {
   /** The offset of the next message, by delay level. */
   delays: entriesOf(whole),
   /** The checkpoint of timed messages, in hexadecimal. */
@@ -138,6 +131,20 @@ export const journalRecord = body({
   removals: entriesOf(removalsEntry),
   /** By `topic@group@cause`. */
   removedUnread: entriesOf(removedUnread),
+};
+
+/** In the order in which they are applied. */
+export const JOURNAL_TABLES = Object.keys(tables) as readonly (keyof typeof tables)[];
+
+/** The fields are applied in the order of this list. A reader ignores unknown fields. */
+export const journalRecord = body({
+  /** Begins a snapshot: the records from here to `endsSnapshot` contain every existing key. */
+  beginsSnapshot: maybe(bool),
+  /** Begins a repair snapshot, which omits queues and ends at `endsSpare`. Its records have flag 1. */
+  beginsSpare: maybe(bool),
+  /** These topics were deleted with their messages and offsets. */
+  deletedTopics: maybe(listOf(text)),
+  ...tables,
   /** Only in snapshots: the next offset of each queue that has had messages, by topic. */
   queueEnds: maybe(tableOf(numberTableOf(whole))),
   endsSnapshot: maybe(bool),

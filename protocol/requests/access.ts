@@ -3,7 +3,12 @@ import * as bodies from '../bodies/mod.ts';
 import { flag, long, optional, text } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
 import { bodyLimits } from '../codecs/limits.ts';
-import type { RequestTable } from './row.ts';
+import {
+  type BrokerRequestTable,
+  changesInHandler,
+  changesNothing,
+  changesUsers,
+} from './handling.ts';
 import { nothing } from './shared-fields.ts';
 
 const servedBy = ['broker', 'fast'] as const;
@@ -17,6 +22,7 @@ export const accessRequests = {
     servedBy,
     isForTenants: true,
     actions: ['update'],
+    handling: changesUsers,
     request: user,
     response: nothing,
     requestBody: bodies.userInfo,
@@ -27,6 +33,7 @@ export const accessRequests = {
     servedBy,
     isForTenants: true,
     actions: ['update'],
+    handling: changesUsers,
     request: user,
     response: nothing,
     requestBody: bodies.userInfo,
@@ -37,6 +44,7 @@ export const accessRequests = {
     servedBy,
     isForTenants: true,
     actions: ['update'],
+    handling: changesUsers,
     request: user,
     response: nothing,
   },
@@ -46,6 +54,7 @@ export const accessRequests = {
     servedBy,
     isForTenants: true,
     actions: ['get'],
+    handling: changesNothing,
     request: header({
       username: text,
       /** Only in Gantry: omit a password that the broker cannot read, instead of failing. */
@@ -61,6 +70,7 @@ export const accessRequests = {
     doc: 'For a proxy without credentials, at an open broker: whether a user has signed the body.',
     servedBy,
     actions: ['get'],
+    handling: changesNothing,
     request: header({ username: text, signature: text }),
     response: header({ isRight: flag }),
     bodyLimit: bodyLimits.frame,
@@ -71,6 +81,7 @@ export const accessRequests = {
     servedBy,
     isForTenants: true,
     actions: ['get'],
+    handling: changesNothing,
     request: header({
       filter: optional(text),
       /** Only in Gantry: answer with `isSecured` instead of the list. */
@@ -87,6 +98,7 @@ export const accessRequests = {
     servedBy,
     isForTenants: true,
     actions: ['update'],
+    handling: changesUsers,
     request: subject,
     response: nothing,
     requestBody: bodies.aclInfo,
@@ -98,6 +110,7 @@ export const accessRequests = {
     servedBy,
     isForTenants: true,
     actions: ['update'],
+    handling: changesUsers,
     request: subject,
     response: nothing,
     bodyLimit: bodyLimits.medium,
@@ -108,6 +121,7 @@ export const accessRequests = {
     servedBy,
     isForTenants: true,
     actions: ['update'],
+    handling: changesUsers,
     request: header({ subject: text, policyType: optional(text), resource: optional(text) }),
     response: nothing,
   },
@@ -117,6 +131,7 @@ export const accessRequests = {
     servedBy,
     isForTenants: true,
     actions: ['get'],
+    handling: changesNothing,
     request: subject,
     response: nothing,
     responseBody: bodies.aclInfo,
@@ -128,6 +143,7 @@ export const accessRequests = {
     servedBy,
     isForTenants: true,
     actions: ['get'],
+    handling: changesNothing,
     request: header({ subjectFilter: optional(text), resourceFilter: optional(text) }),
     response: nothing,
     responseBody: bodies.aclList,
@@ -139,6 +155,7 @@ export const accessRequests = {
     servedBy,
     isForTenants: true,
     actions: ['get', 'update'],
+    handling: changesNothing,
     request: nothing,
     response: nothing,
     responseBody: bodies.brokerGroupList,
@@ -149,6 +166,7 @@ export const accessRequests = {
     doc: 'Takes a broker group that is gone for good off that list; fine when it is missing.',
     servedBy,
     actions: ['update'],
+    handling: changesUsers,
     request: subject,
     response: nothing,
   },
@@ -159,6 +177,7 @@ export const accessRequests = {
     isRoutine: true,
     actions: ['update'],
     onlyFrom: 'broker',
+    handling: changesInHandler,
     request: header({
       askedBy: text,
       clusterName: text,
@@ -177,6 +196,7 @@ export const accessRequests = {
     doc: 'Creates or changes a tenant.',
     servedBy,
     actions: ['update'],
+    handling: changesUsers,
     request: subject,
     response: nothing,
     requestBody: bodies.tenantChange,
@@ -186,6 +206,7 @@ export const accessRequests = {
     doc: 'Deletes a tenant that has no users, with its grants; fine when it is missing.',
     servedBy,
     actions: ['update'],
+    handling: changesUsers,
     request: subject,
     response: nothing,
   },
@@ -195,6 +216,7 @@ export const accessRequests = {
     servedBy,
     isForTenants: true,
     actions: ['get'],
+    handling: changesNothing,
     request: nothing,
     response: nothing,
     responseBody: bodies.tenantList,
@@ -206,6 +228,7 @@ export const accessRequests = {
     servedBy,
     isForTenants: true,
     actions: ['get'],
+    handling: changesNothing,
     request: nothing,
     response: nothing,
     responseBody: bodies.tenantUse,
@@ -217,6 +240,7 @@ export const accessRequests = {
     servedBy,
     isForEveryUser: true,
     actions: ['get'],
+    handling: changesNothing,
     request: nothing,
     response: nothing,
     responseBody: bodies.ownLimits,
@@ -228,6 +252,7 @@ export const accessRequests = {
     isRoutine: true,
     actions: ['get'],
     onlyFrom: 'broker',
+    handling: changesNothing,
     request: header({ position: optional(long), process: optional(text) }),
     response: nothing,
   },
@@ -237,7 +262,8 @@ export const accessRequests = {
     servedBy,
     isForTenants: true,
     actions: ['update'],
+    handling: changesUsers,
     request: header({ subject: text, resource: text, actions: optional(text) }),
     response: nothing,
   },
-} as const satisfies RequestTable;
+} as const satisfies BrokerRequestTable;

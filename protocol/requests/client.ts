@@ -2,6 +2,7 @@
 import * as bodies from '../bodies/mod.ts';
 import { flag, group, int, long, optional, text, topic } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
+import { type BrokerRequestTable, changesNothing } from './handling.ts';
 import type { RequestTable } from './row.ts';
 import { addressed, nothing, sentMessage, topicAddressed } from './shared-fields.ts';
 
@@ -14,6 +15,7 @@ export const relayedRequests = {
     doc: 'How a consumer is doing: queues, rates, subscriptions, on request its threads.',
     servedBy: ['broker', 'fast', 'client'],
     actions: ['get'],
+    handling: changesNothing,
     request: header({
       consumerGroup: group,
       clientId: text,
@@ -30,6 +32,7 @@ export const relayedRequests = {
     doc: 'Makes a consumer consume one message now and tells the result.',
     servedBy: ['broker', 'fast', 'client'],
     actions: ['sub'],
+    handling: { ...changesNothing, quota: 'receivesNamed' },
     request: header({
       consumerGroup: group,
       clientId: optional(text),
@@ -45,7 +48,7 @@ export const relayedRequests = {
     /** Longer than the ten seconds that a broker waits for the client. */
     timeoutMs: 11_000,
   },
-} as const satisfies RequestTable;
+} as const satisfies BrokerRequestTable;
 
 export const clientRequests = {
   ...relayedRequests,

@@ -2,7 +2,12 @@
 import { boundary, flag, group, int, long, optional, text, topic } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
 import { bodyLimits } from '../codecs/limits.ts';
-import type { RequestTable } from './row.ts';
+import {
+  type BrokerRequestTable,
+  changesInHandler,
+  changesNothing,
+  changesSettings,
+} from './handling.ts';
 import { addressed, nothing, topicAddressed } from './shared-fields.ts';
 
 const anywhere = ['broker', 'fast', 'proxy'] as const;
@@ -14,6 +19,7 @@ export const consumerRequests = {
     doc: 'The offset a group has committed for a queue.',
     servedBy: anywhere,
     actions: ['sub', 'get'],
+    handling: { ...changesNothing, atStandby: 'refusedOrClosed', checksBrokerName: true },
     request: header({
       consumerGroup: group,
       ...queue,
@@ -30,6 +36,7 @@ export const consumerRequests = {
     doc: 'Commits the offset of a group for a queue; often oneway.',
     servedBy: anywhere,
     actions: ['sub', 'update'],
+    handling: { ...changesNothing, changes: 'offset', checksBrokerName: true },
     request: header({ consumerGroup: group, ...queue, commitOffset: long, ...topicAddressed }),
     response: nothing,
   },
@@ -38,6 +45,7 @@ export const consumerRequests = {
     doc: 'The offset of the first, or last, message stored at a time.',
     servedBy: anywhere,
     actions: ['sub', 'get'],
+    handling: { ...changesNothing, checksBrokerName: true },
     request: header({
       ...queue,
       timestamp: long,
@@ -52,6 +60,7 @@ export const consumerRequests = {
     doc: 'The offset that the next message of a queue gets; `committed` false counts replicas out.',
     servedBy: anywhere,
     actions: ['sub', 'get'],
+    handling: { ...changesNothing, checksBrokerName: true },
     request: header({ ...queue, committed: optional(flag), ...topicAddressed }),
     response: header({ offset: optional(long) }),
   },
@@ -60,6 +69,7 @@ export const consumerRequests = {
     doc: 'The offset of the first message of a queue that is still there.',
     servedBy: anywhere,
     actions: ['sub', 'get'],
+    handling: { ...changesNothing, checksBrokerName: true },
     request: header({ ...queue, ...topicAddressed }),
     response: header({ offset: optional(long) }),
   },
@@ -68,6 +78,7 @@ export const consumerRequests = {
     doc: 'When the first message of a queue was stored; -1 when it is empty.',
     servedBy: ['broker', 'fast'],
     actions: ['sub', 'get'],
+    handling: changesNothing,
     request: header({ ...queue, ...topicAddressed }),
     response: header({ timestamp: optional(long) }),
   },
@@ -76,6 +87,7 @@ export const consumerRequests = {
     doc: 'Who a client is, what it produces and consumes; every 30 seconds.',
     servedBy: anywhere,
     actions: ['sub'],
+    handling: changesInHandler,
     request: header(addressed),
     response: header({
       IS_SUPPORT_HEART_BEAT_V2: optional(flag),
@@ -88,6 +100,7 @@ export const consumerRequests = {
     doc: 'A client leaves a group.',
     servedBy: anywhere,
     actions: ['sub'],
+    handling: changesInHandler,
     request: header({
       clientID: text,
       producerGroup: optional(text),
@@ -101,6 +114,7 @@ export const consumerRequests = {
     doc: 'The ids of the clients that consume in a group.',
     servedBy: anywhere,
     actions: ['sub', 'get'],
+    handling: { ...changesNothing, atStandby: 'refused' },
     request: header({ consumerGroup: group, ...addressed }),
     response: nothing,
   },
@@ -109,6 +123,7 @@ export const consumerRequests = {
     doc: 'Reserves queues for one client of a group, for consuming in order.',
     servedBy: anywhere,
     actions: ['sub'],
+    handling: { ...changesNothing, changes: 'lock' },
     request: header(addressed),
     response: nothing,
     bodyLimit: bodyLimits.list,
@@ -118,6 +133,7 @@ export const consumerRequests = {
     doc: 'Gives reserved queues up.',
     servedBy: anywhere,
     actions: ['sub'],
+    handling: { ...changesInHandler, atStandby: 'refused' },
     request: header(addressed),
     response: nothing,
     bodyLimit: bodyLimits.list,
@@ -127,6 +143,7 @@ export const consumerRequests = {
     doc: 'Checks a filter expression before it is used.',
     servedBy: anywhere,
     actions: ['sub'],
+    handling: changesNothing,
     request: nothing,
     response: nothing,
     bodyLimit: bodyLimits.medium,
@@ -136,6 +153,7 @@ export const consumerRequests = {
     doc: 'Which queues a client should consume, and how.',
     servedBy: ['broker', 'fast', 'proxy'],
     actions: ['sub'],
+    handling: { ...changesNothing, atStandby: 'refused' },
     request: nothing,
     response: nothing,
   },
@@ -144,7 +162,8 @@ export const consumerRequests = {
     doc: 'Whether a group pulls or pops a topic.',
     servedBy: ['broker', 'fast'],
     actions: ['update'],
+    handling: changesSettings,
     request: nothing,
     response: nothing,
   },
-} as const satisfies RequestTable;
+} as const satisfies BrokerRequestTable;

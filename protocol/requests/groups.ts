@@ -3,7 +3,12 @@ import * as bodies from '../bodies/mod.ts';
 import { flag, group, int, long, optional, text, topic } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
 import { bodyLimits } from '../codecs/limits.ts';
-import type { RequestTable } from './row.ts';
+import {
+  type BrokerRequestTable,
+  changesInHandler,
+  changesNothing,
+  changesSettings,
+} from './handling.ts';
 import { addressed, nothing, topicAddressed } from './shared-fields.ts';
 
 const servedBy = ['broker', 'fast'] as const;
@@ -14,6 +19,7 @@ export const groupRequests = {
     doc: 'Creates a consumer group or changes its settings.',
     servedBy,
     actions: ['create', 'update'],
+    handling: { ...changesSettings, timing: 'groupCreation' },
     request: nothing,
     response: nothing,
     requestBody: bodies.subscriptionGroupConfig,
@@ -23,6 +29,7 @@ export const groupRequests = {
     doc: 'The settings of all consumer groups, or a page of them.',
     servedBy,
     actions: ['list'],
+    handling: changesNothing,
     request: header({
       groupSeq: optional(int),
       maxGroupNum: optional(int),
@@ -36,6 +43,7 @@ export const groupRequests = {
     doc: 'The connections and subscriptions of a consumer group.',
     servedBy: ['broker', 'fast', 'proxy'],
     actions: ['get'],
+    handling: changesNothing,
     request: header({ consumerGroup: group, ...addressed }),
     response: nothing,
     responseBody: bodies.consumerConnection,
@@ -46,6 +54,7 @@ export const groupRequests = {
     doc: 'The connections of a producer group.',
     servedBy,
     actions: ['get'],
+    handling: changesNothing,
     request: header({ producerGroup: text, ...addressed }),
     response: nothing,
   },
@@ -54,6 +63,7 @@ export const groupRequests = {
     doc: 'Deletes a consumer group, on request with its offsets.',
     servedBy,
     actions: ['delete'],
+    handling: { ...changesSettings, changes: 'groupDeletion' },
     request: header({ groupName: group, cleanOffset: optional(flag), ...addressed }),
     response: nothing,
   },
@@ -62,6 +72,7 @@ export const groupRequests = {
     doc: 'Deletes several consumer groups, on request with their offsets.',
     servedBy,
     actions: ['delete'],
+    handling: changesInHandler,
     request: nothing,
     response: nothing,
     requestBody: bodies.groupDeletions,
@@ -72,6 +83,7 @@ export const groupRequests = {
     doc: 'How far a group is behind in each queue.',
     servedBy,
     actions: ['get'],
+    handling: changesNothing,
     request: header({
       consumerGroup: group,
       topic: optional(topic),
@@ -87,6 +99,7 @@ export const groupRequests = {
     doc: 'Sets the offsets of a group by time or to a number.',
     servedBy,
     actions: ['update'],
+    handling: changesSettings,
     request: header({
       group,
       topic,
@@ -103,6 +116,7 @@ export const groupRequests = {
     doc: 'Asks the consumers of a group how far they have come.',
     servedBy,
     actions: ['get'],
+    handling: changesNothing,
     request: header({ topic, group, clientAddr: optional(text), ...topicAddressed }),
     response: nothing,
   },
@@ -112,6 +126,7 @@ export const groupRequests = {
     servedBy,
     actions: ['create', 'update'],
     // Only in Gantry: `isCopy` says that another broker has these groups.
+    handling: { ...changesSettings, timing: 'groupCreation' },
     request: header({ isCopy: optional(flag) }),
     response: nothing,
     requestBody: bodies.subscriptionGroupList,
@@ -122,6 +137,7 @@ export const groupRequests = {
     doc: 'The times of the first, the last and the consumed message of each queue.',
     servedBy,
     actions: ['get'],
+    handling: changesNothing,
     request: header({ topic, group, ...topicAddressed }),
     response: nothing,
     responseBody: bodies.consumeTimeSpans,
@@ -132,6 +148,7 @@ export const groupRequests = {
     doc: 'The least offsets of other groups, to correct those of one.',
     servedBy,
     actions: ['get'],
+    handling: changesNothing,
     request: header({
       filterGroups: optional(text),
       compareGroup: group,
@@ -145,6 +162,7 @@ export const groupRequests = {
     doc: 'Copies the offsets of one group to another.',
     servedBy,
     actions: ['update'],
+    handling: changesSettings,
     request: header({
       srcGroup: group,
       destGroup: group,
@@ -159,6 +177,7 @@ export const groupRequests = {
     doc: 'How far every group of the broker is behind.',
     servedBy,
     actions: ['get'],
+    handling: changesNothing,
     request: header({ isOrder: optional(flag) }),
     response: nothing,
   },
@@ -167,6 +186,7 @@ export const groupRequests = {
     doc: 'The connections of all producer groups.',
     servedBy,
     actions: ['get'],
+    handling: changesNothing,
     request: nothing,
     response: nothing,
     responseBody: bodies.producerTable,
@@ -176,6 +196,7 @@ export const groupRequests = {
     doc: 'The topics for which a group has offsets.',
     servedBy,
     actions: ['get'],
+    handling: changesNothing,
     request: header({ group, ...addressed }),
     response: nothing,
   },
@@ -184,6 +205,7 @@ export const groupRequests = {
     doc: 'What a group subscribes to in a topic.',
     servedBy,
     actions: ['get'],
+    handling: changesNothing,
     request: header({ group, topic: optional(topic), ...topicAddressed }),
     response: nothing,
   },
@@ -192,6 +214,7 @@ export const groupRequests = {
     doc: 'The settings of a consumer group.',
     servedBy,
     actions: ['get'],
+    handling: changesNothing,
     request: header({ group, ...addressed }),
     response: nothing,
   },
@@ -200,6 +223,7 @@ export const groupRequests = {
     doc: 'Whether a group may read a topic; changes it when `readable` is given.',
     servedBy,
     actions: ['update'],
+    handling: changesSettings,
     request: header({ group, topic, readable: optional(flag), ...topicAddressed }),
     response: nothing,
   },
@@ -208,6 +232,7 @@ export const groupRequests = {
     doc: 'What a POP group has in flight and locked in each queue, or whether it has passed one message.',
     servedBy,
     actions: ['get'],
+    handling: changesNothing,
     request: header({
       consumerGroup: group,
       topic: optional(topic),
@@ -222,6 +247,7 @@ export const groupRequests = {
     doc: 'The canary of a group: its rule, its members, and how far each version is in each queue.',
     servedBy,
     actions: ['get'],
+    handling: changesNothing,
     request: header({ consumerGroup: group }),
     response: nothing,
     responseBody: bodies.canaryState,
@@ -232,8 +258,9 @@ export const groupRequests = {
     doc: 'The answer to 201 for one group. Unlike 352, it never creates the group.',
     servedBy,
     actions: ['get'],
+    handling: changesNothing,
     request: header({ group }),
     response: nothing,
     responseBody: bodies.subscriptionGroupTable,
   },
-} as const satisfies RequestTable;
+} as const satisfies BrokerRequestTable;

@@ -3,7 +3,7 @@ import * as bodies from '../bodies/mod.ts';
 import { flag, group, int, long, optional, text, topic } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
 import { bodyLimits } from '../codecs/limits.ts';
-import type { RequestTable } from './row.ts';
+import { type BrokerRequestTable, changesInHandler, changesNothing } from './handling.ts';
 import { addressed, nothing } from './shared-fields.ts';
 
 const servedBy = ['broker', 'fast'] as const;
@@ -14,6 +14,7 @@ export const liteRequests = {
     doc: 'Takes messages of the lite topics that a client has subscribed to, in order.',
     servedBy: ['broker'],
     actions: ['sub'],
+    handling: { ...changesNothing, changes: 'pops', quota: 'inHandler', readAudit: 'ofTools' },
     request: header({
       clientId: text,
       consumerGroup: group,
@@ -41,6 +42,7 @@ export const liteRequests = {
     doc: 'Changes which lite topics a client consumes.',
     servedBy,
     actions: ['sub'],
+    handling: { ...changesNothing, changes: 'pops' },
     request: nothing,
     response: nothing,
     bodyLimit: bodyLimits.list,
@@ -50,6 +52,7 @@ export const liteRequests = {
     doc: 'How many light queues and lite subscriptions a broker has.',
     servedBy,
     actions: ['get'],
+    handling: changesNothing,
     request: nothing,
     response: nothing,
   },
@@ -58,6 +61,7 @@ export const liteRequests = {
     doc: 'How many lite topics a parent topic has, and its groups.',
     servedBy,
     actions: ['get'],
+    handling: changesNothing,
     request: header({ topic }),
     response: nothing,
     responseBody: bodies.parentTopicInfo,
@@ -67,6 +71,7 @@ export const liteRequests = {
     doc: 'The offsets and the subscribers of a lite topic.',
     servedBy,
     actions: ['get'],
+    handling: changesNothing,
     request: header({ parentTopic: topic, liteTopic: text }),
     response: nothing,
     responseBody: bodies.liteTopicInfo,
@@ -76,6 +81,7 @@ export const liteRequests = {
     doc: 'The lite topics that a client has subscribed to.',
     servedBy,
     actions: ['get'],
+    handling: changesNothing,
     request: header({ parentTopic: topic, group, clientId: text, maxCount: optional(int) }),
     response: nothing,
     responseBody: bodies.liteClientInfo,
@@ -85,6 +91,7 @@ export const liteRequests = {
     doc: 'How far a group is behind in one lite topic, or in all of them.',
     servedBy,
     actions: ['get'],
+    handling: changesNothing,
     request: header({ group, liteTopic: optional(text), topK: optional(int) }),
     response: nothing,
     responseBody: bodies.liteGroupInfo,
@@ -95,6 +102,7 @@ export const liteRequests = {
     doc: 'What is unread in all light queues and lite topics, to know whether a broker may be removed.',
     servedBy,
     actions: ['get'],
+    handling: changesNothing,
     request: nothing,
     response: nothing,
     responseBody: bodies.lightBacklogs,
@@ -105,7 +113,8 @@ export const liteRequests = {
     doc: 'Looks for unread messages in all lite topics of a group, or of one client.',
     servedBy,
     actions: ['update'],
+    handling: changesInHandler,
     request: header({ group, clientId: optional(text) }),
     response: nothing,
   },
-} as const satisfies RequestTable;
+} as const satisfies BrokerRequestTable;

@@ -2,7 +2,13 @@
 import { flag, group, int, int64, keyed, long, optional, text, topic } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
 import { bodyLimits } from '../codecs/limits.ts';
-import type { RequestTable } from './row.ts';
+import {
+  type BrokerRequestTable,
+  changesInHandler,
+  changesNothing,
+  pulls,
+  sends,
+} from './handling.ts';
 import { addressed, nothing, sentMessage, topicAddressed } from './shared-fields.ts';
 
 /** Served on both ports of a broker, and by the proxy, which forwards the request. */
@@ -86,6 +92,7 @@ export const messagingRequests = {
     servedBy: anywhere,
     actions: ['pub'],
     statesFate: true,
+    handling: sends,
     request: sendV1,
     response: sent,
     bodyLimit: bodyLimits.frame,
@@ -95,6 +102,7 @@ export const messagingRequests = {
     doc: 'Reads messages of one queue; may wait until there are some.',
     servedBy: pulling,
     actions: ['sub'],
+    handling: pulls,
     request: pull,
     response: pulled,
   },
@@ -103,6 +111,7 @@ export const messagingRequests = {
     doc: 'Finds messages by a key, by their unique key or by their tag, a page at a time.',
     servedBy: ['broker', 'fast'],
     actions: ['sub', 'get'],
+    handling: { ...changesNothing, quota: 'receivesAnswer', readAudit: 'always' },
     request: header({
       topic,
       key: text,
@@ -122,6 +131,7 @@ export const messagingRequests = {
     doc: 'The one message at an offset of the commit log.',
     servedBy: ['broker', 'fast'],
     actions: ['sub', 'get'],
+    handling: { ...changesNothing, quota: 'receivesAnswer', readAudit: 'always' },
     request: header({ topic: optional(topic), offset: long }),
     response: nothing,
     whenAbsent: ['SYSTEM_ERROR'],
@@ -132,6 +142,7 @@ export const messagingRequests = {
     servedBy: anywhere,
     actions: ['sub'],
     statesFate: true,
+    handling: { ...changesInHandler, checksBrokerName: true, quota: 'inHandler' },
     request: header({
       offset: long,
       group,
@@ -150,6 +161,7 @@ export const messagingRequests = {
     servedBy: anywhere,
     actions: ['pub'],
     oneway: true,
+    handling: { ...changesInHandler, atStandby: 'refused', checksBrokerName: true },
     request: header({
       topic: optional(topic),
       producerGroup: optional(text),
@@ -169,6 +181,7 @@ export const messagingRequests = {
     servedBy: anywhere,
     actions: ['pub'],
     statesFate: true,
+    handling: sends,
     request: sendV2,
     response: sent,
     bodyLimit: bodyLimits.frame,
@@ -179,6 +192,7 @@ export const messagingRequests = {
     servedBy: anywhere,
     actions: ['pub'],
     statesFate: true,
+    handling: sends,
     request: sendV2,
     response: sent,
     bodyLimit: bodyLimits.frame,
@@ -188,6 +202,7 @@ export const messagingRequests = {
     doc: 'Hands a reply to the client that waits for it.',
     servedBy: ['broker', 'fast'],
     actions: ['pub'],
+    handling: { ...changesInHandler, quota: 'inHandler' },
     request: sendV1,
     response: sent,
     bodyLimit: bodyLimits.frame,
@@ -197,6 +212,7 @@ export const messagingRequests = {
     doc: 'Hands a reply to the client that waits for it; the header in one-letter keys.',
     servedBy: ['broker', 'fast'],
     actions: ['pub'],
+    handling: { ...changesInHandler, quota: 'inHandler' },
     request: sendV2,
     response: sent,
     bodyLimit: bodyLimits.frame,
@@ -206,6 +222,7 @@ export const messagingRequests = {
     doc: 'As PULL_MESSAGE, for consumers that assign their queues themselves.',
     servedBy: pulling,
     actions: ['sub'],
+    handling: pulls,
     request: pull,
     response: pulled,
   },
@@ -214,6 +231,7 @@ export const messagingRequests = {
     doc: 'Takes back a message that has not been delivered yet.',
     servedBy: anywhere,
     actions: ['pub'],
+    handling: { ...changesInHandler, atStandby: 'refused' },
     request: header({
       producerGroup: optional(text),
       topic,
@@ -222,4 +240,4 @@ export const messagingRequests = {
     }),
     response: header({ msgId: text, MSG_REGION: optional(text) }),
   },
-} as const satisfies RequestTable;
+} as const satisfies BrokerRequestTable;

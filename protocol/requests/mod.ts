@@ -9,6 +9,7 @@ export { brokerRequests } from './broker.ts';
 export { clientRequests } from './client.ts';
 export { controllerRequests, FOR_LEADER } from './controller.ts';
 export { dledgerRequests } from './dledger.ts';
+export type { Handling } from './handling.ts';
 export { MASTER_ID, NEAREST_NEIGHBOURS, nameServerRequests } from './nameserver.ts';
 export { containerRequests } from './operations.ts';
 export {

@@ -3,6 +3,7 @@ import * as bodies from '../bodies/mod.ts';
 import { flag, int, long, optional, text, topic } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
 import { bodyLimits } from '../codecs/limits.ts';
+import { type BrokerRequestTable, changesInHandler, changesNothing } from './handling.ts';
 import type { RequestTable } from './row.ts';
 import { groupSafety, nothing } from './shared-fields.ts';
 
@@ -38,12 +39,14 @@ export const operationRequests = {
     actions: ['update'],
     requestBody: bodies.settingChanges,
     bodyLimit: bodyLimits.medium,
+    handling: changesInHandler,
   },
   GET_BROKER_CONFIG: {
     code: 26,
     doc: 'All settings of the broker, or of the container.',
     servedBy: ['broker', 'fast', 'container'],
     actions: ['get'],
+    handling: changesNothing,
     request: nothing,
     response: header({ version: optional(text) }),
     responseBody: bodies.settingLines,
@@ -54,12 +57,14 @@ export const operationRequests = {
     doc: 'Version, rates, sizes and offsets of the broker, for people and dashboards.',
     actions: ['get'],
     responseBody: bodies.kvTable,
+    handling: changesNothing,
   },
   GET_ALL_CONSUMER_OFFSET: {
     code: 43,
     doc: 'The offsets of all groups, for replicas.',
     servedBy,
     actions: ['get'],
+    handling: changesNothing,
     request: header({ offsetSeq: optional(int), maxOffsetNum: optional(int) }),
     response: header({ totalOffsetNum: optional(int) }),
     responseBody: bodies.consumerOffsetTable,
@@ -69,30 +74,35 @@ export const operationRequests = {
     code: 45,
     doc: 'How far each delay level has been delivered, for replicas.',
     actions: ['get'],
+    handling: changesNothing,
   },
   GET_TIMER_CHECK_POINT: {
     ...bare,
     code: 60,
     doc: 'How far the timer has come, for replicas.',
     actions: ['get'],
+    handling: changesNothing,
   },
   GET_TIMER_METRICS: {
     ...bare,
     code: 61,
     doc: 'How many messages wait in the timer by topic, for replicas.',
     actions: ['get'],
+    handling: changesNothing,
   },
   CLEAN_EXPIRED_CONSUMEQUEUE: {
     ...bare,
     code: 306,
     doc: 'Deletes consume queue files whose messages are gone.',
     actions: ['update'],
+    handling: changesInHandler,
   },
   VIEW_BROKER_STATS_DATA: {
     code: 315,
     doc: 'One statistic of the last minute, hour and day.',
     servedBy,
     actions: ['get'],
+    handling: changesNothing,
     request: header({ statsName: text, statsKey: text }),
     response: nothing,
     responseBody: bodies.brokerStats,
@@ -103,12 +113,14 @@ export const operationRequests = {
     code: 316,
     doc: 'Deletes queues of topics that are no more. A slave does nothing.',
     actions: ['update'],
+    handling: changesInHandler,
   },
   RESUME_CHECK_HALF_MESSAGE: {
     code: 323,
     doc: 'Makes the broker ask again how a transaction ended.',
     servedBy,
     actions: ['update'],
+    handling: { ...changesInHandler, quota: 'sendsNamed' },
     request: header({ topic: optional(topic), msgId: optional(text) }),
     response: nothing,
   },
@@ -117,12 +129,14 @@ export const operationRequests = {
     code: 329,
     doc: 'Deletes expired commit log files now; on a slave only those that its master has given up.',
     actions: ['update'],
+    handling: changesInHandler,
   },
   CHECK_ROCKSDB_CQ_WRITE_PROGRESS: {
     code: 354,
     doc: 'Compares the two kinds of consume queues while a store moves to the other.',
     servedBy,
     actions: ['get'],
+    handling: changesNothing,
     request: header({ topic, checkStoreTime: optional(long) }),
     response: nothing,
   },
@@ -131,6 +145,7 @@ export const operationRequests = {
     doc: 'Writes settings kept in RocksDB to JSON files.',
     servedBy,
     actions: ['get'],
+    handling: changesNothing,
     request: header({ configType: text }),
     response: nothing,
   },
@@ -139,6 +154,7 @@ export const operationRequests = {
     doc: 'Chooses where timed messages wait: F for files, R for RocksDB.',
     servedBy,
     actions: ['update'],
+    handling: changesInHandler,
     request: header({ E_T: optional(text) }),
     response: nothing,
   },
@@ -147,6 +163,7 @@ export const operationRequests = {
     code: 402,
     doc: 'Which groups pop which topics, for replicas.',
     actions: ['get'],
+    handling: changesNothing,
   },
   NOTIFY_MIN_BROKER_ID_CHANGE: {
     code: 905,
@@ -154,6 +171,7 @@ export const operationRequests = {
     servedBy,
     actions: ['update'],
     oneway: true,
+    handling: changesInHandler,
     request: header({
       minBrokerId: optional(long),
       brokerName: optional(text),
@@ -169,6 +187,7 @@ export const operationRequests = {
     servedBy,
     actions: ['update'],
     isOfServers: true,
+    handling: changesInHandler,
     request: haAddresses,
     response: haAddresses,
   },
@@ -178,12 +197,14 @@ export const operationRequests = {
     doc: 'The state of replication.',
     actions: ['get'],
     responseBody: bodies.haRuntimeInfo,
+    handling: changesNothing,
   },
   RESET_MASTER_FLUSH_OFFSET: {
     code: 908,
     doc: 'Tells a slave from where to compare its log with the master.',
     servedBy,
     actions: ['update'],
+    handling: changesInHandler,
     request: header({ masterFlushOffset: long }),
     response: nothing,
   },
@@ -195,12 +216,14 @@ export const operationRequests = {
     actions: ['get'],
     isRoutine: true,
     bodyLimit: bodyLimits.medium,
+    handling: changesNothing,
   },
   GET_BROKER_EPOCH_CACHE: {
     ...bare,
     code: 1007,
     doc: 'Where each master epoch begins in the log.',
     actions: ['get'],
+    handling: changesNothing,
   },
   NOTIFY_BROKER_ROLE_CHANGED: {
     code: 1008,
@@ -209,6 +232,7 @@ export const operationRequests = {
     isRoutine: true,
     actions: ['update'],
     oneway: true,
+    handling: changesInHandler,
     request: header({
       masterAddress: optional(text),
       masterEpoch: optional(int),
@@ -226,6 +250,7 @@ export const operationRequests = {
     doc: 'A master lets a replica that is in sync take its place, without losing a message.',
     servedBy,
     actions: ['update'],
+    handling: changesInHandler,
     request: header({ brokerId: optional(long) }),
     response: header({ masterBrokerId: long }),
   },
@@ -236,6 +261,7 @@ export const operationRequests = {
     servedBy,
     actions: ['get'],
     /** Leave out `cursor` to get the first page. */
+    handling: changesNothing,
     request: header({ cursor: optional(text) }),
     /** The cursor for the next page. It can be used only once, and is absent on the last page. */
     response: header({ cursor: optional(text) }),
@@ -249,6 +275,7 @@ export const operationRequests = {
     isRoutine: true,
     onlyFrom: 'broker',
     actions: ['update'],
+    handling: changesInHandler,
     request: header({
       needsSnapshot: flag,
       isOtherSite: optional(flag),
@@ -305,6 +332,7 @@ export const operationRequests = {
     isRoutine: true,
     onlyFrom: 'broker',
     actions: ['update'],
+    handling: changesInHandler,
     request: header({ startMs: long, journalOffset: long }),
     /** If `startMs` differs from the value in the request, the master has ignored the progress. */
     response: header({ startMs: long }),
@@ -318,6 +346,7 @@ export const operationRequests = {
     onlyFrom: 'broker',
     isRoutine: true,
     actions: ['update'],
+    handling: changesNothing,
     request: header({ offset: long, epoch: int, epochStart: long }),
     response: header({}),
   },
@@ -328,6 +357,7 @@ export const operationRequests = {
     isRoutine: true,
     actions: ['update'],
     isOfServers: true,
+    handling: changesNothing,
     request: header({ topic: optional(text), queueId: optional(int), offset: optional(long) }),
     response: header({}),
   },
@@ -337,28 +367,32 @@ export const operationRequests = {
     doc: 'Limits how much old data groups may read.',
     actions: ['update'],
     bodyLimit: bodyLimits.medium,
+    handling: changesInHandler,
   },
   REMOVE_COLD_DATA_FLOW_CTR_CONFIG: {
     ...bare,
     code: 2002,
     doc: 'Lifts the limit of a group.',
     actions: ['update'],
+    handling: changesInHandler,
   },
   GET_COLD_DATA_FLOW_CTR_INFO: {
     ...bare,
     code: 2003,
     doc: 'The limits on old data and what was read.',
     actions: ['get'],
+    handling: changesNothing,
   },
   SET_COMMITLOG_READ_MODE: {
     code: 2004,
     doc: 'Whether the system reads ahead in the commit log.',
     servedBy,
     actions: ['update'],
+    handling: changesInHandler,
     request: header({ READ_AHEAD_MODE: int }),
     response: nothing,
   },
-} as const satisfies RequestTable;
+} as const satisfies BrokerRequestTable;
 
 /** Requests to a broker container. Codes 25 and 26 refer to the settings of the container. */
 export const containerRequests = {

@@ -2,7 +2,7 @@
 import { flag, group, int, long, optional, text, topic } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
 import { bodyLimits } from '../codecs/limits.ts';
-import type { RequestTable } from './row.ts';
+import { type BrokerRequestTable, changesInHandler, changesNothing } from './handling.ts';
 import { nothing, topicAddressed } from './shared-fields.ts';
 
 const popped = header({
@@ -21,6 +21,14 @@ export const popRequests = {
     doc: 'Takes messages that nobody else gets until a time has passed.',
     servedBy: ['broker', 'proxy'],
     actions: ['sub'],
+    handling: {
+      ...changesNothing,
+      changes: 'pops',
+      atStandby: 'refused',
+      quota: 'inHandler',
+      readAudit: 'ofTools',
+      timing: 'poll',
+    },
     request: header({
       consumerGroup: group,
       topic,
@@ -43,6 +51,7 @@ export const popRequests = {
     doc: 'Acknowledges one popped message.',
     servedBy: ['broker', 'fast', 'proxy'],
     actions: ['sub'],
+    handling: { ...changesInHandler, atStandby: 'refused' },
     request: header({
       consumerGroup: group,
       topic,
@@ -59,6 +68,7 @@ export const popRequests = {
     doc: 'Reads what a pop would give, taking nothing.',
     servedBy: ['broker'],
     actions: ['sub'],
+    handling: { ...changesNothing, readAudit: 'always' },
     request: header({
       consumerGroup: group,
       topic,
@@ -73,6 +83,7 @@ export const popRequests = {
     doc: 'Changes when a popped message is seen again; with `suspend`, that is no retry.',
     servedBy: ['broker', 'fast', 'proxy'],
     actions: ['sub'],
+    handling: { ...changesNothing, changes: 'pops', atStandby: 'refused' },
     request: header({
       consumerGroup: group,
       topic,
@@ -91,6 +102,7 @@ export const popRequests = {
     doc: 'Waits until a pop would give messages.',
     servedBy: ['broker'],
     actions: ['sub'],
+    handling: { ...changesNothing, atStandby: 'refused', timing: 'poll' },
     request: header({
       consumerGroup: group,
       topic,
@@ -112,6 +124,7 @@ export const popRequests = {
     doc: 'How many consumers wait at a queue.',
     servedBy: ['broker'],
     actions: ['get'],
+    handling: changesNothing,
     request: header({ consumerGroup: group, topic, queueId: int, ...topicAddressed }),
     response: header({ pollingNum: int }),
   },
@@ -120,6 +133,7 @@ export const popRequests = {
     doc: 'Moves pop records from the key-value store back to the revive topic.',
     servedBy: ['broker', 'fast'],
     actions: ['update'],
+    handling: changesInHandler,
     request: nothing,
     response: nothing,
   },
@@ -128,8 +142,9 @@ export const popRequests = {
     doc: 'Acknowledges several popped messages, named in the body.',
     servedBy: ['broker', 'fast'],
     actions: ['sub'],
+    handling: { ...changesInHandler, atStandby: 'refused' },
     request: nothing,
     response: nothing,
     bodyLimit: bodyLimits.list,
   },
-} as const satisfies RequestTable;
+} as const satisfies BrokerRequestTable;

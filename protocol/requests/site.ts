@@ -3,7 +3,7 @@ import * as bodies from '../bodies/mod.ts';
 import { flag, int, long, text } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
 import { bodyLimits } from '../codecs/limits.ts';
-import type { RequestTable } from './row.ts';
+import { type BrokerRequestTable, changesInHandler, changesNothing } from './handling.ts';
 import { nothing } from './shared-fields.ts';
 
 const bare = { servedBy: ['broker', 'fast'], request: nothing, response: nothing } as const;
@@ -27,11 +27,13 @@ export const siteRequests = {
     code: 52_100,
     doc: 'Two sites tell each other which one is the primary, and where their logs end.',
     bodyLimit: bodyLimits.medium,
+    handling: changesInHandler,
   },
   OPEN_LOG_STREAM: {
     ...betweenSites,
     code: 52_101,
     doc: 'After the answer, this connection carries the confirmed log to the other site.',
+    handling: changesInHandler,
   },
   GET_SITE_STATUS: {
     ...bare,
@@ -40,16 +42,19 @@ export const siteRequests = {
     actions: ['get'],
     responseBody: bodies.siteStatus,
     whenAbsent: ['SUCCESS', 'REQUEST_CODE_NOT_SUPPORTED'],
+    handling: changesNothing,
   },
   SWITCH_SITE: {
     ...change,
     code: 52_103,
     doc: 'The primary lets the standby take over without loss. At the standby, it cancels that.',
+    handling: changesInHandler,
   },
   PROMOTE_SITE: {
     ...change,
     code: 52_104,
     doc: 'This site becomes the primary with the messages that it has, without asking the other site.',
+    handling: changesInHandler,
   },
   LIST_LOST_TAILS: {
     ...lost,
@@ -57,11 +62,13 @@ export const siteRequests = {
     doc: 'The ends of its log that this broker has given up for the log of the other site.',
     responseBody: bodies.lostTails,
     whenAbsent: ['SUCCESS', 'REQUEST_CODE_NOT_SUPPORTED'],
+    handling: changesNothing,
   },
   LIST_LOST_MESSAGES: {
     ...paged,
     code: 52_111,
     doc: 'One page of the messages in such an end, without their bodies.',
+    handling: changesNothing,
     request: header({ ...tail, offset: long }),
     responseBody: bodies.lostMessages,
   },
@@ -69,6 +76,7 @@ export const siteRequests = {
     ...paged,
     code: 52_112,
     doc: 'The broker sends the messages of one such page to the primary, or its recalls.',
+    handling: changesInHandler,
     request: header({ ...tail, offset: long, recalls: flag }),
     responseBody: bodies.resendResult,
     /** A long timeout, because the broker waits for the other site. */
@@ -78,6 +86,7 @@ export const siteRequests = {
     ...betweenSites,
     code: 52_113,
     doc: 'The master of the primary stores those of these records that it lacks.',
+    handling: changesInHandler,
     request: header({ brokerName: text }),
     bodyLimit: bodyLimits.frame,
   },
@@ -85,6 +94,7 @@ export const siteRequests = {
     ...lost,
     code: 52_114,
     doc: 'Removes an end of the log that this broker has given up for the other site.',
+    handling: changesInHandler,
     request: header(tail),
   },
-} as const satisfies RequestTable;
+} as const satisfies BrokerRequestTable;

@@ -3,7 +3,12 @@ import * as bodies from '../bodies/mod.ts';
 import { flag, group, int, long, optional, text, topic, topicFilter } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
 import { bodyLimits } from '../codecs/limits.ts';
-import type { RequestTable } from './row.ts';
+import {
+  type BrokerRequestTable,
+  changesInHandler,
+  changesNothing,
+  changesSettings,
+} from './handling.ts';
 import { addressed, nothing, topicAddressed } from './shared-fields.ts';
 
 const servedBy = ['broker', 'fast'] as const;
@@ -28,6 +33,7 @@ export const topicRequests = {
     doc: 'Creates a topic or changes its settings.',
     servedBy,
     actions: ['create'],
+    handling: { ...changesSettings, timing: 'topicCreation' },
     request: topicConfig,
     response: nothing,
   },
@@ -36,6 +42,7 @@ export const topicRequests = {
     doc: 'Creates or changes several topics.',
     servedBy,
     actions: ['create'],
+    handling: { ...changesSettings, timing: 'topicCreation' },
     request: header(addressed),
     response: nothing,
     bodyLimit: bodyLimits.list,
@@ -45,6 +52,7 @@ export const topicRequests = {
     doc: 'The settings of all topics, or a page of them.',
     servedBy,
     actions: ['list'],
+    handling: changesNothing,
     request: header({
       topicSeq: optional(int),
       maxTopicNum: optional(int),
@@ -58,6 +66,7 @@ export const topicRequests = {
     doc: 'The offsets and the last store time of each queue of a topic.',
     servedBy,
     actions: ['get'],
+    handling: changesNothing,
     request: header({ topic, ...topicAddressed }),
     response: nothing,
     responseBody: bodies.topicStatsTable,
@@ -68,6 +77,7 @@ export const topicRequests = {
     doc: 'Deletes a topic with its queues and offsets.',
     servedBy,
     actions: ['delete'],
+    handling: { ...changesSettings, changes: 'topicDeletion' },
     request: header({ topic, ...topicAddressed }),
     response: nothing,
   },
@@ -76,6 +86,7 @@ export const topicRequests = {
     doc: 'Deletes several topics with their queues and offsets.',
     servedBy,
     actions: ['delete'],
+    handling: changesInHandler,
     request: nothing,
     response: nothing,
     requestBody: bodies.topicList,
@@ -86,6 +97,7 @@ export const topicRequests = {
     doc: 'The groups that consume a topic.',
     servedBy,
     actions: ['get'],
+    handling: changesNothing,
     request: header({ topic, withAges: optional(flag), ...topicAddressed }),
     response: nothing,
     responseBody: bodies.groupList,
@@ -95,6 +107,7 @@ export const topicRequests = {
     doc: 'The topics that the broker keeps for itself.',
     servedBy,
     actions: ['list'],
+    handling: changesNothing,
     request: nothing,
     response: nothing,
     responseBody: bodies.topicList,
@@ -104,6 +117,7 @@ export const topicRequests = {
     doc: 'Entries of a consume queue.',
     servedBy,
     actions: ['get'],
+    handling: changesNothing,
     request: header({
       topic: optional(topic),
       queueId: int,
@@ -121,6 +135,7 @@ export const topicRequests = {
     doc: 'The settings of a topic.',
     servedBy,
     actions: ['get'],
+    handling: changesNothing,
     request: header({ topic, ...topicAddressed }),
     response: nothing,
     responseBody: bodies.topicConfigAndQueueMapping,
@@ -131,8 +146,9 @@ export const topicRequests = {
     doc: 'Creates a topic whose queues are spread over brokers, or moves them.',
     servedBy,
     actions: ['create'],
+    handling: changesSettings,
     request: topicConfig,
     response: nothing,
     bodyLimit: bodyLimits.medium,
   },
-} as const satisfies RequestTable;
+} as const satisfies BrokerRequestTable;

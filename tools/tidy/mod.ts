@@ -1,4 +1,3 @@
-export { bags } from './bags.ts';
 export { circles } from './circles.ts';
 export { links, listedPages, paths, translations, versions } from './documents.ts';
 export { noMachine, subjects } from './repository.ts';

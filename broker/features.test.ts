@@ -1,0 +1,45 @@
+/** The layers make sure that only the list imports an optional feature, so the rest compiles without it. */
+import { expect, test } from 'vitest';
+import { brokerRequests, decodeRecords } from '../protocol/mod.ts';
+import { RemotingClient } from '../remoting/mod.ts';
+import { simulated } from '../simulation/mod.ts';
+import { BROKER_AT, brokerConfig, pullHeader, sendHeader } from '../test/fakes/broker-world.ts';
+import { features, optionalFeatures } from './features.ts';
+import type { ListedFeature } from './kernel/hooks.ts';
+import { startBroker } from './main.ts';
+
+function without(removed: readonly ListedFeature[]) {
+  return { features: features.filter((feature) => !removed.includes(feature)) };
+}
+
+const removals = [
+  ...Object.entries(optionalFeatures).map(([name, feature]) => [name, [feature]] as const),
+  ['all of them', Object.values(optionalFeatures)] as const,
+];
+
+test.each(removals)('a broker without %s sends, restarts and pulls', (_, removed) =>
+  simulated(1, async (runtime) => {
+    await using client = new RemotingClient(runtime);
+    {
+      await using _broker = await startBroker(runtime, brokerConfig(), without(removed));
+      const request = { header: sendHeader(), body: Buffer.from('paid') };
+      await client.request(BROKER_AT, brokerRequests.SEND_MESSAGE, request);
+    }
+    await using _broker = await startBroker(runtime, brokerConfig(), without(removed));
+    await using reader = new RemotingClient(runtime);
+    const pull = { header: pullHeader() };
+    const { body } = await reader.request(BROKER_AT, brokerRequests.PULL_MESSAGE, pull);
+    expect(Array.from(decodeRecords(body), (record) => record.body.toString())).toEqual(['paid']);
+  }),
+);
+
+test('the requests of a feature go with it', () =>
+  simulated(1, async (runtime) => {
+    await using broker = await startBroker(
+      runtime,
+      brokerConfig(),
+      without([optionalFeatures.site]),
+    );
+    expect(broker.requests).toContain('PULL_MESSAGE');
+    expect(broker.requests).not.toContain('SWITCH_SITE');
+  }));

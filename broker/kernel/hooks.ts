@@ -1,0 +1,159 @@
+/**
+ * A feature is a function that gets the kernel, builds its own parts, and returns its hooks. This file
+ * has all hooks. The kernel calls them in the order of `../features.ts`, and knows no feature by name.
+ */
+import type { brokerRequests, Handling } from '../../protocol/mod.ts';
+import type {
+  FastHandler,
+  Handlers,
+  RemotingServer,
+  ServerConnection,
+} from '../../remoting/mod.ts';
+import { assert, type Runtime } from '../../runtime/mod.ts';
+import type { ClientConnection } from '../clients/held-requests.ts';
+import type { BrokerConfig } from '../config.ts';
+import type { OtherLags } from '../offsets/lag.ts';
+import type { RegistrationParts } from '../registration/registration.ts';
+import type { Archive } from '../storing/archive.ts';
+import type { Topic } from '../topics/topic.ts';
+import type { Kernel, StartOptions } from './kernel.ts';
+import type { Step } from './pipeline.ts';
+import type { Service, Stage } from './services.ts';
+
+export type AllHandlers = Handlers<typeof brokerRequests>;
+export type BrokerHandlers = Partial<AllHandlers>;
+
+export interface Feature {
+  // Requests. See `pipeline.ts` for their way to a handler.
+
+  /** Only one feature may handle a request. */
+  readonly handlers?: BrokerHandlers;
+  /** Answers some requests in place of their handlers, and passes the others on to `next`. */
+  readonly intercept?: (next: AllHandlers) => BrokerHandlers;
+  /** Runs for each request whose row asks for it. */
+  readonly step?: Step;
+  /** They get the bytes of a request, and may decline it. Then its ordinary handler gets it. */
+  readonly fastHandlers?: { readonly [Name in keyof AllHandlers]?: FastHandler };
+  /** The `step` for fast handlers. */
+  readonly fastStep?: (handling: Handling, next: FastHandler) => FastHandler;
+  /** Entries for the answer to `GET_BROKER_RUNTIME_INFO`. */
+  readonly info?: () => Readonly<Record<string, string>> | undefined;
+
+  // The start and the stop, in their order.
+
+  /** Runs after the journal is applied, and before the ports open. */
+  readonly load?: () => Promise<void> | undefined;
+  /** Opens further ports, once the broker's own are open. */
+  readonly listen?: (server: RemotingServer) => Promise<void>;
+  /** Undoes `load` if the start fails. */
+  readonly abandon?: () => void;
+  readonly services?: { readonly [S in Stage]?: Service };
+  readonly isReady?: () => boolean;
+  /** While this is true, a stopping broker waits for a moment before it leaves its replicas. */
+  readonly isBusy?: () => boolean;
+
+  // Events. Those of the role, the log and a turn come from `role`, `store.observe` and `sendPath`.
+
+  /** Gets the names of the options that have changed. */
+  readonly onSettingsChanged?: (names: readonly string[]) => void;
+  /** The group has a new master, which may be this broker. */
+  readonly onElected?: () => void;
+  readonly onCutOff?: () => void;
+  readonly onConnectionClosed?: (connection: ServerConnection) => void;
+  /** Answers the held requests of a connection that its client no longer uses. */
+  readonly releaseHeld?: (connection: ClientConnection) => void;
+  /** Drops what is in memory for a deleted topic. Runs on replicas too. */
+  readonly forgetTopic?: (topic: Topic) => void;
+  /** Deletes what is stored for a topic. Runs only where the deletion was asked for. */
+  readonly deleteTopic?: (name: string) => void;
+  /** Drops what is in memory for a deleted group. */
+  readonly forgetGroup?: (group: string) => void;
+  /** Deletes the stored progress of a group. False if the log refuses. */
+  readonly deleteProgress?: (group: string) => boolean | Promise<boolean>;
+  /** Appends what a copy of the log needs beside a snapshot, for a new replica or a backup. */
+  readonly prepareCopy?: () => Promise<void>;
+
+  // Answers to questions of other parts. At most one feature gives each of them.
+
+  /** Messages that have left the disk, and can still be read. */
+  readonly archive?: Archive;
+  /** The lag of groups in queues that have no ordinary offsets. */
+  readonly otherLags?: OtherLags;
+  /** The groups that have subscribed to one light queue of a parent topic. */
+  readonly listSubscribers?: (parent: string, name: string) => string[];
+  /** Further fields for the registration with name servers. */
+  readonly routeFields?: RegistrationParts['routeFields'];
+}
+
+/** A feature with parts that later features get from `features.require` or `features.find`. */
+export interface Sharing<Parts> extends Feature {
+  readonly shared: Parts;
+}
+
+export type OpenFeature<F extends Feature = Feature> = (kernel: Kernel) => F | Promise<F>;
+
+/** A feature that has work to do before the store is opened. It may change `config`. */
+export interface EarlyFeature<F extends Feature = Feature> {
+  prepare(machine: Runtime, config: BrokerConfig, options: StartOptions): Promise<OpenFeature<F>>;
+}
+
+export type ListedFeature<F extends Feature = Feature> = OpenFeature<F> | EarlyFeature<F>;
+
+type Answer = 'archive' | 'otherLags' | 'listSubscribers' | 'routeFields';
+
+/** The features of one broker. Ask for hooks when you need them, because features open one by one. */
+export class Features {
+  readonly #openers = new Map<ListedFeature, OpenFeature>();
+  readonly #opened = new Map<ListedFeature, Feature>();
+  readonly #hooks = new Map<string, unknown[]>();
+
+  static async prepare(
+    list: readonly ListedFeature[],
+    ...start: Parameters<EarlyFeature['prepare']>
+  ): Promise<Features> {
+    const features = new Features();
+    for (const listed of list) {
+      features.#openers.set(listed, 'prepare' in listed ? await listed.prepare(...start) : listed);
+    }
+    return features;
+  }
+
+  /** Waits only for a feature that opens asynchronously, so that no timer runs between the others. */
+  async open(kernel: Kernel): Promise<void> {
+    for (const [listed, open] of this.#openers) {
+      const opening = open(kernel);
+      const feature = opening instanceof Promise ? await opening : opening;
+      this.#opened.set(listed, feature);
+      for (const [name, hook] of Object.entries(feature)) {
+        if (hook !== undefined) this.#hooks.getOrInsert(name, []).push(hook);
+      }
+    }
+  }
+
+  /** What an earlier feature shares. Undefined if the broker runs without it. */
+  find<Parts>(listed: ListedFeature<Sharing<Parts>>): Parts | undefined {
+    return this.#openers.has(listed) ? this.require(listed) : undefined;
+  }
+
+  require<Parts>(listed: ListedFeature<Sharing<Parts>>): Parts {
+    const feature = this.#opened.get(listed);
+    assert(feature !== undefined, 'a feature that stands earlier in the list');
+    return (feature as Sharing<Parts>).shared;
+  }
+
+  all<Name extends keyof Feature>(name: Name): readonly NonNullable<Feature[Name]>[] {
+    return (this.#hooks.get(name) ?? NONE) as NonNullable<Feature[Name]>[];
+  }
+
+  /** Runs the hook `prepareCopy` of all features. */
+  readonly prepareCopy = (): Promise<unknown> =>
+    Promise.all(this.all('prepareCopy').map((prepare) => prepare()));
+
+  answer<Name extends Answer>(name: Name): Feature[Name] | undefined {
+    const answers = this.all(name);
+    assert(answers.length <= 1, 'one feature for each answer');
+    return answers[0];
+  }
+}
+
+const NONE: readonly never[] = [];

@@ -1,0 +1,173 @@
+/** The tables that every broker has. A feature declares its own in the same way. */
+
+import { ConfiguredUsers, ConnectionQuota } from '../../access/mod.ts';
+import {
+  consumerOffsetTable,
+  lockOwners,
+  removedUnreadTable,
+  subscriptionGroupTable,
+  topicConfigTable,
+  topicQueueMappingTable,
+} from '../../protocol/bodies/mod.ts';
+import { isSystemGroup } from '../../protocol/mod.ts';
+import { QueueLocks } from '../clients/queue-locks.ts';
+import { SubscriptionGroups } from '../clients/subscription-groups.ts';
+import { hasElections } from '../config.ts';
+import { Tables, topicsTable } from '../journal/tables.ts';
+import { KeyFile } from '../keys/key-file.ts';
+import { PasswordKeys } from '../keys/password-keys.ts';
+import { Accounts } from '../limits/accounts.ts';
+import { DiskShares } from '../limits/disk-shares.ts';
+import { TenantRates } from '../limits/rates.ts';
+import { SendLimits } from '../limits/send-limits.ts';
+import { shareLimit } from '../limits/shared-tables.ts';
+import { TableLimits } from '../limits/table-limits.ts';
+import { HeapGuard } from '../metadata/heap-guard.ts';
+import { groupLines, topicLines } from '../metadata/line-formats.ts';
+import { Metadata } from '../metadata/metadata.ts';
+import { withJavaNumbers } from '../metadata/metadata-file.ts';
+import { queueLimit, tableLimit } from '../metadata/table-limit.ts';
+import { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
+import { OffsetLimit } from '../offsets/offset-limit.ts';
+import { RetryOwners } from '../pop/retry-owners.ts';
+import { Losses } from '../retention/losses.ts';
+import { QueueMappings } from '../static-topics/queue-mappings.ts';
+import { predefinedTopics } from '../topics/predefined.ts';
+import { restoreTopics } from '../topics/restore-topics.ts';
+import { Topics } from '../topics/topics.ts';
+import { warnOfJavaUsers } from '../users/java-users.ts';
+import { RateQuotas } from '../users/rate-quotas.ts';
+import { StoredPasswords } from '../users/stored-passwords.ts';
+import { Users } from '../users/users.ts';
+import { usersDeclaration } from '../users/users-declaration.ts';
+import type { Base } from './kernel.ts';
+
+export type KernelTables = Readonly<ReturnType<typeof openTables>>;
+
+/** `dropTopic` is called on a replica for each topic that its master has deleted. */
+export function openTables(base: Base, dropTopic: (name: string) => void) {
+  const { clock, config, log, noteRefusal, runtime, schedule, store } = base;
+  const wallMs = (): number => clock.wallMs();
+  const limits = { ...base, heap: new HeapGuard(clock, runtime.disk) };
+  const topicLimits = { topics: tableLimit('topicsMax', limits), queues: queueLimit(limits) };
+  const topics = new Topics(wallMs, store, topicLimits);
+  const mappings = new QueueMappings(wallMs, topics);
+  const offsets = new ConsumerOffsets(wallMs);
+  const offsetLimit = new OffsetLimit(limits, offsets);
+  const mayCreate = (group: string): boolean =>
+    config.autoCreateSubscriptionGroup || (config.enableCreateSysGroup && isSystemGroup(group));
+  const groupsMax = tableLimit('consumerGroupsMax', limits);
+  const groups = new SubscriptionGroups(wallMs, mayCreate, (size, name, creator) => {
+    groupsMax(size, name, creator);
+    if (creator === 'firstUse') offsetLimit.requireRoomForGroup(name);
+  });
+  const locks = new QueueLocks(clock);
+  // With elections, a new master takes over the locks. With configured roles, locks stay local.
+  const groupLocks = hasElections(config) ? locks : undefined;
+  const keys = new KeyFile(runtime.disk, config.encryptionKeyPath);
+  const users = createUsers(base, keys);
+  const losses = new Losses(runtime);
+  const predefined = predefinedTopics(config);
+  const ownTopics = predefined.map(({ topicName }) => topicName);
+
+  const metadata = new Metadata({ runtime, folder: `${config.storePathRootDir}/config`, schedule });
+  const tables = new Tables(metadata);
+  const topicsFile = tables.declare({
+    table: topics,
+    file: 'topics.json',
+    codec: topicConfigTable,
+    lines: topicLines(topics),
+    saved: 'atOnce',
+    exists: 'withJournal',
+    journal: { topics: topicsTable(topics, mappings, ownTopics, dropTopic) },
+  });
+  tables.declare({
+    table: mappings,
+    file: 'topicQueueMapping.json',
+    codec: withJavaNumbers(topicQueueMappingTable),
+    saved: 'atOnce',
+    exists: 'withJournal',
+  });
+  tables.declare({
+    table: groups,
+    file: 'subscriptionGroup.json',
+    codec: subscriptionGroupTable,
+    lines: groupLines(groups),
+    saved: 'atOnce',
+    exists: 'withJournal',
+    journal: { groups },
+  });
+  tables.declare(usersDeclaration(users));
+  tables.declare({
+    table: losses,
+    file: 'gantry-removed-unread.json',
+    codec: removedUnreadTable,
+    saved: 'atOnce',
+    exists: 'onceUsed',
+    journal: { removedUnread: losses },
+  });
+  tables.declare({
+    table: offsets,
+    file: 'consumerOffset.json',
+    codec: metadata.withJournalOffset(consumerOffsetTable, offsets),
+    saved: 'periodically',
+    exists: 'withJournal',
+    journal: {
+      offsets,
+      losses: offsets.lossTables.losses,
+      positions: offsets.lossTables.positions,
+    },
+  });
+  if (groupLocks !== undefined) {
+    tables.declare({
+      table: groupLocks,
+      file: 'gantry-locks.json',
+      codec: lockOwners,
+      saved: 'periodically',
+      exists: 'onceUsedAndCurrent',
+      journal: { locks: groupLocks },
+    });
+  }
+
+  warnOfJavaUsers(runtime, config.storePathRootDir, users);
+  // Create only the missing topics, so that an administrator's changes to the others are kept.
+  topics.putAll(predefined.filter(({ topicName }) => !topics.find(topicName)));
+  if (!topicsFile.isWhole) restoreTopics(topics, store, log);
+  const accounts = new Accounts({ config, users, noteRefusal });
+  offsetLimit.requireShare = shareLimit(clock, accounts, noteRefusal);
+  const diskShares = new DiskShares({ clock, config, accounts, store });
+  const sendLimits = new SendLimits({ clock, disk: diskShares, config, accounts, store });
+  const receiveRates = new TenantRates(clock, accounts, 'receive');
+  return {
+    tables,
+    metadata,
+    topics,
+    /** The topics that this broker's own settings create. */
+    ownTopics,
+    mappings,
+    groups,
+    offsets,
+    offsetLimit,
+    retryOwners: new RetryOwners({ config, groups, offsets }),
+    losses,
+    locks,
+    groupLocks,
+    keys,
+    users,
+    connections: new ConnectionQuota(clock, noteRefusal),
+    sendQuotas: new RateQuotas({ clock, users, noteRefusal, tenants: sendLimits }, 'send'),
+    receiveQuotas: new RateQuotas({ clock, users, noteRefusal, tenants: receiveRates }, 'receive'),
+    accounts,
+    requireShare: offsetLimit.requireShare,
+    sendLimits,
+    diskShares,
+    tableLimits: new TableLimits({ config, accounts, topics, groups, locks }),
+  };
+}
+
+function createUsers({ config, runtime }: Base, keys: KeyFile): Users {
+  const configured = new ConfiguredUsers(runtime, config);
+  const findPasswords = () => configured.serverPasswords;
+  const ownKeys = new PasswordKeys(runtime.disk, config.serverUserPath, findPasswords);
+  return new Users(configured, new StoredPasswords(runtime, keys, ownKeys));
+}

@@ -10,7 +10,7 @@ import {
 } from '../protocol/mod.ts';
 import { STORE } from '../simulation/clusters/servers.ts';
 import { Group } from '../test/fakes/group-world.ts';
-import { readBack } from './journal/records.ts';
+import { readBack } from './storing/journal/records.ts';
 import type { Broker } from './mod.ts';
 
 const { SUCCESS, SYSTEM_BUSY } = responseCodes;

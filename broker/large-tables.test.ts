@@ -11,9 +11,9 @@ import type { Joining } from './clients/consumers.ts';
 import { forgetTopic } from './kernel/deletions.ts';
 import type { Kernel } from './kernel/kernel.ts';
 import { openBroker } from './main.ts';
-import { openPop } from './pop/feature.ts';
-import type { GroupQueue } from './pop/state.ts';
-import { newTopic } from './topics/topic-config.ts';
+import { openPop } from './consume/pop/feature.ts';
+import type { GroupQueue } from './consume/pop/state.ts';
+import { newTopic } from './tables/topics/topic-config.ts';
 
 const COUNT = 600;
 const nothing = (): void => undefined;

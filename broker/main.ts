@@ -13,11 +13,11 @@ import { type Kernel, openKernel, type StartOptions, storeHostOf } from './kerne
 import { BrokerServer } from './kernel/server.ts';
 import { servicesOf, startServices } from './kernel/services.ts';
 import { followSettings } from './kernel/settings.ts';
-import type { BrokerRole } from './lifecycle/role.ts';
+import type { BrokerRole } from './storing/role.ts';
 import type { Replication } from './replication/replication.ts';
 import { readGroupSize } from './replication/state/state-file.ts';
-import type { Site } from './site/site.ts';
-import { fitLogFiles } from './storing/log-file-size.ts';
+import type { Site } from './features/site/site.ts';
+import { fitLogFiles } from './kernel/log-file-size.ts';
 import { storeOptions } from './storing/store-options.ts';
 import { withStoredNames } from './storing/stored-names.ts';
 

@@ -229,7 +229,7 @@ describe('the check finds', () => {
 
 describe('the check lets through', () => {
   test.each([
-    ['a door below', 'broker/sending/a.ts', "import { a } from '../../store/mod.ts';"],
+    ['a door below', 'broker/send/a.ts', "import { a } from '../../store/mod.ts';"],
     ['a door of a part', 'cli/a.ts', "import { a } from '../runtime/node/mod.ts';"],
     ['a part below', 'operator/brokerset/scaling/a.ts', "import { a } from '../../kube/a.ts';"],
     ['a part in what brings them together', 'operator/main.ts', "import { a } from './kube/a.ts';"],

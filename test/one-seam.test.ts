@@ -20,7 +20,7 @@ test('each role secures its runtime, and opens its servers in one file, with an 
 
 test('only the group port and the replication port use the network themselves', () => {
   // The first passes connections to the checked server; the second has its gate.
-  const groupPort = 'broker/failover/group-port.ts';
+  const groupPort = 'broker/features/group-address/group-port.ts';
   const gate = 'broker/replication/replica-gate.ts';
   expect(filesWith(/network\.listen\(/)).toEqual([groupPort, 'broker/replication/replicas.ts']);
   expect(filesWith(/network\.dial\(/)).toEqual([groupPort, gate]);

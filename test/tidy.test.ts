@@ -266,7 +266,7 @@ describe('each check can fail:', () => {
     expect(
       tidy.subjects([
         'store: cut a torn tail',
-        'broker/sending, docs: b',
+        'broker/send, docs: b',
         'Fix things',
         'stuff: more',
         'Merge a',

@@ -160,10 +160,10 @@ export const packages: Readonly<Record<string, readonly string[]>> = {
   preact: ['dashboard/web/'],
   commander: ['cli/'],
   'string-width': ['cli/table.ts'],
-  croner: ['broker/options/times.ts'],
+  croner: ['broker/storing/times.ts'],
   '@smithy/signature-v4': ['bucket/signing.ts'],
   s3mini: ['bucket/s3-bucket.ts'],
-  tar: ['broker/backup/tar.ts'],
+  tar: ['broker/features/backup/tar.ts'],
 };
 
 export interface Source {

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { consumeStatsList, producerTable } from '../../protocol/bodies/mod.ts';
 import { Turns } from '../../test/fakes/turns.ts';
-import { LargeBodies } from '../metadata/large-bodies.ts';
-import { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
+import { LargeBodies } from '../tables/files/large-bodies.ts';
+import { ConsumerOffsets } from '../tables/offsets/consumer-offsets.ts';
 import { groupHandlers } from './group-handlers.ts';
 import { statsHandlers } from './stats-handlers.ts';
 

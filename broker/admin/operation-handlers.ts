@@ -12,11 +12,11 @@ import type { Handlers } from '../../remoting/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import type { RetentionStore } from '../../store/mod.ts';
 import { type BrokerConfig, brokerSchema } from '../config.ts';
-import { noVersion } from '../metadata/data-version.ts';
-import type { LargeBodies } from '../metadata/large-bodies.ts';
-import { pageOf } from '../metadata/pages.ts';
-import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
-import { snapshotOfOffsets } from '../offsets/offsets-snapshot.ts';
+import { noVersion } from '../tables/files/data-version.ts';
+import type { LargeBodies } from '../tables/files/large-bodies.ts';
+import { pageOf } from '../tables/files/pages.ts';
+import type { ConsumerOffsets } from '../tables/offsets/consumer-offsets.ts';
+import { snapshotOfOffsets } from '../tables/offsets/offsets-snapshot.ts';
 import type { Span, Statistics } from './statistics.ts';
 
 type Names =

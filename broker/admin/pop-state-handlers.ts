@@ -11,11 +11,11 @@ import { type brokerRequests, Failure, isRetryTopic } from '../../protocol/mod.t
 import type { Handlers } from '../../remoting/mod.ts';
 import { andThen } from '../../runtime/mod.ts';
 import type { ConsumeQueue } from '../../store/mod.ts';
-import { offsetsIn } from '../pop/message-bits.ts';
-import { lockedUntilMs, unackedOf } from '../pop/order-lock.ts';
-import type { PopParts } from '../pop/parts.ts';
-import type { PopService } from '../pop/pop-service.ts';
-import { type Checkpoint, type GroupQueue, visibleMsOf } from '../pop/state.ts';
+import { offsetsIn } from '../consume/pop/message-bits.ts';
+import { lockedUntilMs, unackedOf } from '../consume/pop/order-lock.ts';
+import type { PopParts } from '../consume/pop/parts.ts';
+import type { PopService } from '../consume/pop/pop-service.ts';
+import { type Checkpoint, type GroupQueue, visibleMsOf } from '../consume/pop/state.ts';
 import { findMessage } from '../storing/store-message.ts';
 import type { Statistics } from './statistics.ts';
 

@@ -17,10 +17,10 @@ import type { Handlers } from '../../remoting/mod.ts';
 import { NetworkError } from '../../runtime/mod.ts';
 import type { RecordStore } from '../../store/mod.ts';
 import type { Consumers, Member } from '../clients/consumers.ts';
-import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
+import type { SubscriptionGroups } from '../tables/groups/subscription-groups.ts';
 import type { BrokerConfig } from '../config.ts';
 import { findMessage, type NamedMessages } from '../storing/named-messages.ts';
-import type { Topics } from '../topics/topics.ts';
+import type { Topics } from '../tables/topics/topics.ts';
 
 type Names =
   'GET_CONSUMER_RUNNING_INFO' | 'CONSUME_MESSAGE_DIRECTLY' | 'INVOKE_BROKER_TO_GET_CONSUMER_STATUS';

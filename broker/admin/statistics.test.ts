@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { Turns } from '../../test/fakes/turns.ts';
 import { DeliveryCounts } from '../clients/delivery-counts.ts';
-import { TimerCounts } from '../timers/timer-counts.ts';
-import type { StoredTopics } from '../topics/topic.ts';
-import { newTopic } from '../topics/topic-config.ts';
-import { Topics } from '../topics/topics.ts';
+import { TimerCounts } from '../send/timers/timer-counts.ts';
+import type { StoredTopics } from '../tables/topics/topic.ts';
+import { newTopic } from '../tables/topics/topic-config.ts';
+import { Topics } from '../tables/topics/topics.ts';
 import { type Span, Statistics } from './statistics.ts';
 import { type Counted, totals } from './totals.ts';
 

@@ -11,20 +11,20 @@ import type { Handlers } from '../../remoting/mod.ts';
 import { andThen, awaiting } from '../../runtime/mod.ts';
 import type { ConsumeQueue, SearchStore } from '../../store/mod.ts';
 import { type Consumers, topicsOfMembers } from '../clients/consumers.ts';
-import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
+import type { SubscriptionGroups } from '../tables/groups/subscription-groups.ts';
 import type { BrokerConfig } from '../config.ts';
-import type { BodyPart, LargeBodies } from '../metadata/large-bodies.ts';
+import type { BodyPart, LargeBodies } from '../tables/files/large-bodies.ts';
 import {
   isSubscribed,
   type Progress,
   type ProgressParts,
   progressIn,
   queuesOf,
-} from '../offsets/progress.ts';
-import type { Losses } from '../retention/losses.ts';
-import { findOwnPart, logicalOffset } from '../static-topics/logical-queue.ts';
-import type { Topic } from '../topics/topic.ts';
-import type { Topics } from '../topics/topics.ts';
+} from '../clients/progress.ts';
+import type { Losses } from '../tables/offsets/losses.ts';
+import { findOwnPart, logicalOffset } from '../tables/topics/logical-queue.ts';
+import type { Topic } from '../tables/topics/topic.ts';
+import type { Topics } from '../tables/topics/topics.ts';
 import type { Statistics } from './statistics.ts';
 
 type Names =

@@ -16,22 +16,22 @@ import {
 import type { Handlers } from '../../remoting/mod.ts';
 import type { Consumers } from '../clients/consumers.ts';
 import type { BrokerConfig } from '../config.ts';
-import { type LargeBodies, snapshotOf } from '../metadata/large-bodies.ts';
-import type { SavedTables } from '../metadata/metadata.ts';
-import { pageOf } from '../metadata/pages.ts';
-import type { Creator } from '../metadata/table-limit.ts';
-import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
-import type { QueueMappings } from '../static-topics/queue-mappings.ts';
+import { type LargeBodies, snapshotOf } from '../tables/files/large-bodies.ts';
+import type { SavedTables } from '../tables/files/metadata.ts';
+import { pageOf } from '../tables/files/pages.ts';
+import type { Creator } from '../tables/files/table-limit.ts';
+import type { ConsumerOffsets } from '../tables/offsets/consumer-offsets.ts';
+import type { QueueMappings } from '../tables/topics/queue-mappings.ts';
 import {
   type Attributes,
   changeAttributes,
   cleanupOf,
   parseAttributes,
-} from '../topics/attributes.ts';
-import { requireNoLightName } from '../topics/light-name.ts';
-import { ownTopics, predefinedTopics } from '../topics/predefined.ts';
-import type { Topic } from '../topics/topic.ts';
-import type { Topics, WantedTopic } from '../topics/topics.ts';
+} from '../tables/topics/attributes.ts';
+import { requireNoLightName } from '../tables/topics/light-name.ts';
+import { ownTopics, predefinedTopics } from '../tables/topics/predefined.ts';
+import type { Topic } from '../tables/topics/topic.ts';
+import type { Topics, WantedTopic } from '../tables/topics/topics.ts';
 
 type Names =
   | 'UPDATE_AND_CREATE_TOPIC'

@@ -6,13 +6,13 @@ import {
   topicConfigTable,
 } from '../../protocol/bodies/mod.ts';
 import { Turns } from '../../test/fakes/turns.ts';
-import { SubscriptionGroups } from '../clients/subscription-groups.ts';
-import { LargeBodies } from '../metadata/large-bodies.ts';
-import { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
-import { QueueMappings } from '../static-topics/queue-mappings.ts';
-import type { StoredTopics } from '../topics/topic.ts';
-import { newTopic } from '../topics/topic-config.ts';
-import { Topics } from '../topics/topics.ts';
+import { SubscriptionGroups } from '../tables/groups/subscription-groups.ts';
+import { LargeBodies } from '../tables/files/large-bodies.ts';
+import { ConsumerOffsets } from '../tables/offsets/consumer-offsets.ts';
+import { QueueMappings } from '../tables/topics/queue-mappings.ts';
+import type { StoredTopics } from '../tables/topics/topic.ts';
+import { newTopic } from '../tables/topics/topic-config.ts';
+import { Topics } from '../tables/topics/topics.ts';
 import { groupHandlers } from './group-handlers.ts';
 import { operationHandlers } from './operation-handlers.ts';
 import { topicHandlers } from './topic-handlers.ts';

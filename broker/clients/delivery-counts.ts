@@ -2,7 +2,7 @@
 
 import type { Address } from '../../runtime/mod.ts';
 import type { QueueRead } from '../../store/mod.ts';
-import type { MessageSpans } from '../tracing/message-spans.ts';
+import type { MessageSpans } from '../storing/message-spans.ts';
 
 /** Maximum number of topic and group pairs. Further pairs count only in the broker's totals. */
 const PAIRS_MAX = 100_000;

@@ -1,7 +1,7 @@
 /** Heartbeats, the members of groups, and their locks of queues. */
 import { bufferBytesMaxOf } from '../../remoting/mod.ts';
 import type { Timer } from '../../runtime/mod.ts';
-import { openCanary } from '../canary/feature.ts';
+import { openCanary } from '../features/canary/feature.ts';
 import type { Sharing } from '../kernel/hooks.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { type ClientParts, clientHandlers, watchClients } from './client-handlers.ts';

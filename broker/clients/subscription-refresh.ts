@@ -15,7 +15,7 @@ import { type Clock, NetworkError } from '../../runtime/mod.ts';
 import type { Consumers } from './consumers.ts';
 import { findClientId, joiningOfProperties, subscriptionsOf } from './heartbeat.ts';
 import type { MemberMemory } from './member-memory.ts';
-import type { SubscriptionGroups } from './subscription-groups.ts';
+import type { SubscriptionGroups } from '../tables/groups/subscription-groups.ts';
 
 /** Timeout of the request to a consumer, and the pause after a request that added nothing. */
 const ASK_MS = 3000;

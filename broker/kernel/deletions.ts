@@ -2,8 +2,8 @@
 
 import { Failure, isSystemTopic, popRetryTopic, popRetryTopicV1 } from '../../protocol/mod.ts';
 import { changeState } from '../../runtime/mod.ts';
-import { forgetSizes } from '../monitoring/message-sizes.ts';
-import type { Topic } from '../topics/topic.ts';
+import { forgetSizes } from '../storing/message-sizes.ts';
+import type { Topic } from '../tables/topics/topic.ts';
 import type { Kernel } from './kernel.ts';
 
 /** Call it after the topic has left the table of topics. */

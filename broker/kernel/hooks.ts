@@ -12,10 +12,10 @@ import type {
 import { assert, type Runtime } from '../../runtime/mod.ts';
 import type { ClientConnection } from '../clients/held-requests.ts';
 import type { BrokerConfig } from '../config.ts';
-import type { OtherLags } from '../offsets/lag.ts';
-import type { RegistrationParts } from '../registration/registration.ts';
+import type { OtherLags } from '../clients/lag.ts';
+import type { RegistrationParts } from '../replication/registration/registration.ts';
 import type { Archive } from '../storing/archive.ts';
-import type { Topic } from '../topics/topic.ts';
+import type { Topic } from '../tables/topics/topic.ts';
 import type { Kernel, StartOptions } from './kernel.ts';
 import type { Step } from './pipeline.ts';
 import type { Service, Stage } from './services.ts';

@@ -18,7 +18,7 @@ import {
 } from '../../protocol/mod.ts';
 import type { FastHandler, Request } from '../../remoting/mod.ts';
 import { andThen, assert } from '../../runtime/mod.ts';
-import { requirePrimarySite } from '../lifecycle/role.ts';
+import { requirePrimarySite } from '../storing/role.ts';
 import type { AllHandlers, BrokerHandlers } from './hooks.ts';
 import type { Kernel } from './kernel.ts';
 import { safeAnswers } from './safe-answers.ts';

@@ -14,10 +14,10 @@ import {
   WaitingBodies,
 } from '../../remoting/mod.ts';
 import { type Address, assert } from '../../runtime/mod.ts';
-import { withAccounts } from '../limits/shares.ts';
-import { timeOthers } from '../monitoring/request-times.ts';
-import { AuditedReads } from '../users/audited-reads.ts';
-import { brokerAccess } from '../users/broker-access.ts';
+import { withAccounts } from '../features/tenants/shares.ts';
+import { timeOthers } from './request-times.ts';
+import { AuditedReads } from '../security/users/audited-reads.ts';
+import { brokerAccess } from '../security/users/broker-access.ts';
 import type { AllHandlers } from './hooks.ts';
 import type { Kernel } from './kernel.ts';
 import { fastHandlersOf, handlersOf } from './pipeline.ts';

@@ -19,7 +19,7 @@ import type {
 import { brokerRequests, halvesOf, isSystemGroup, isSystemTopic } from '../../protocol/mod.ts';
 import { type Log, type Slices, visitInSlices } from '../../runtime/mod.ts';
 import type { ReplicaStore } from '../../store/mod.ts';
-import type { PolledTables } from '../journal/tables.ts';
+import type { PolledTables } from '../storing/journal/tables.ts';
 import { isShared } from './log-comparison.ts';
 import { type PolledMaster, requireFollowed, runFor } from './master-tables.ts';
 

@@ -4,7 +4,7 @@ import { RemoteRefusal } from '../../remoting/mod.ts';
 import { DiskError, NetworkError, type Runtime } from '../../runtime/mod.ts';
 import { type ReplicaStore, type SearchStore, StoreError } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
-import type { MetadataJournal } from '../journal/journal.ts';
+import type { MetadataJournal } from '../storing/journal/journal.ts';
 import type { LogKind } from './log-kinds.ts';
 
 export const PULSE_MS = 1000;

@@ -5,7 +5,7 @@
  */
 import type { Address } from '../../runtime/mod.ts';
 import type { QueueStore } from '../../store/mod.ts';
-import { journalQueue } from '../journal/records.ts';
+import { journalQueue } from '../storing/journal/records.ts';
 import { isShared, type Readers } from './log-comparison.ts';
 import { findSharedEnd, hasOtherGeneration, type MasterLog, type OwnLog } from './log-fit.ts';
 import { findTimeAt } from './own-log.ts';

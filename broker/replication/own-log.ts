@@ -1,7 +1,7 @@
 /** What a replica knows about its own log when it compares the log with a master's (`log-fit.ts`). */
 import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
 import type { ConsumeQueue, QueueStore } from '../../store/mod.ts';
-import { hasUnconfirmedDeletion } from '../journal/records.ts';
+import { hasUnconfirmedDeletion } from '../storing/journal/records.ts';
 import { findMessage } from '../storing/store-message.ts';
 import type { LinkParts } from './link.ts';
 import type { OwnLog } from './log-fit.ts';

@@ -18,8 +18,8 @@ import {
   type LogOffset,
   STAGED_BYTES_MAX,
 } from '../../store/mod.ts';
-import type { Topic } from '../topics/topic.ts';
-import type { MessageSpans } from '../tracing/message-spans.ts';
+import type { Topic } from '../tables/topics/topic.ts';
+import type { MessageSpans } from './message-spans.ts';
 import {
   Acknowledgements,
   type OnAnswered,

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Append } from '../../store/mod.ts';
-import type { Topic } from '../topics/topic.ts';
+import type { Topic } from '../tables/topics/topic.ts';
 import { COPIES_PER_TURN, copiesOfTurn, fillAppend } from './store-message.ts';
 
 test('no field of an append keeps the value of the message before', () => {

@@ -11,7 +11,7 @@ import {
   type StoredMessage,
 } from '../../protocol/mod.ts';
 import type { Append, AppendStatus, LogOffset, RecordStore } from '../../store/mod.ts';
-import type { Topic } from '../topics/topic.ts';
+import type { Topic } from '../tables/topics/topic.ts';
 import type { Intake } from './intake.ts';
 
 /** A message without the values that the store assigns: offsets, store time and store host. */

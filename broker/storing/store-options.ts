@@ -6,10 +6,10 @@ import type { Host } from '../../protocol/mod.ts';
 import type { Disk } from '../../runtime/mod.ts';
 import { defaultStoreOptions, findMismatches, type StoreOptions } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
-import { delayLevelsOf } from '../options/delay-levels.ts';
-import { peersOf } from '../options/dledger.ts';
-import { inSyncMinOf } from '../options/implied-copies.ts';
-import { logFoldersOf } from '../options/storing.ts';
+import { delayLevelsOf } from './delay-levels.ts';
+import { peersOf } from '../replication/dledger/options.ts';
+import { inSyncMinOf } from './implied-copies.ts';
+import { logFoldersOf } from './options.ts';
 
 /** Sizes of a queue entry, without and with batches. Queue file sizes are multiples of these. */
 const ENTRY_BYTES = 20;

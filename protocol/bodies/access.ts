@@ -98,7 +98,7 @@ export const storedUser = body({
   tokenSubject: maybe(text),
   userStatus: text,
   userType: text,
-  /** The version of each setting and rule; see `broker/users/versions.ts`. */
+  /** The version of each setting and rule; see `broker/security/users/versions.ts`. */
   versions: maybe(tableOf(whole)),
 });
 export type StoredUser = BodyOf<typeof storedUser>;
@@ -134,7 +134,7 @@ export const userChanges = body({
 export type UserChanges = BodyOf<typeof userChanges>;
 
 const users = body({
-  /** See `broker/users/secured-store.ts`. */
+  /** See `broker/security/users/secured-store.ts`. */
   access: maybe(tableOf(text)),
   brokerGroups: maybe(tableOf(knownGroup)),
   /** Only in Gantry's file: the version that the lines with later changes continue. */

@@ -13,7 +13,7 @@ const queue = {
 
 export const compactedOffer = body({ logOffset: whole, queues: listOf(body(queue)) });
 
-/** The manifest of a backup: see `broker/backup/catalog.ts`. */
+/** The manifest of a backup: see `broker/features/backup/catalog.ts`. */
 export const backupManifest = body({
   formatVersion: whole,
   mappedFileSizeCommitLog: whole,

@@ -51,7 +51,7 @@ const removalsEntry = body({
 });
 export type RemovalsEntry = BodyOf<typeof removalsEntry>;
 
-/** A log file that is stored in a bucket. See `broker/tier/` for the format of its objects. */
+/** A log file that is stored in a bucket. See `broker/features/tier/` for the format of its objects. */
 const tieredFile = body({
   start: whole,
   end: whole,

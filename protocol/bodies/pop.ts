@@ -82,7 +82,7 @@ export const reviveNote = body({
 });
 export type ReviveNote = BodyOf<typeof reviveNote>;
 
-/** A group's state in one queue. The format is Gantry's: see `broker/pop/journal.ts`. */
+/** A group's state in one queue. The format is Gantry's: see `broker/consume/pop/journal.ts`. */
 const popJournalEntry = body({
   topic: text,
   group: text,

@@ -6,7 +6,7 @@ import { TENANT_LIMITS, type TenantLimit } from './tenants.ts';
 export const tenantUse = codec(tableOf(tableOf(whole)));
 export type TenantUse = ReadonlyMap<string, ReadonlyMap<string, number>>;
 
-/** Changes in usage, by name (see `broker/limits/cluster-names.ts`). An amount of 0 removes a key. */
+/** Changes in usage, by name (see `broker/features/tenants/cluster-names.ts`). An amount of 0 removes a key. */
 const nameChanges = body({
   amounts: tableOf(whole),
   hasMore: bool,

@@ -299,7 +299,7 @@ export const operationRequests = {
       /** Admits the replica to the replication port: see `broker/replication/replica-gate.ts`. */
       ticket: optional(text),
       takesTls: optional(flag),
-      /** The log belongs to a secured cluster: see `broker/users/secured-store.ts`. */
+      /** The log belongs to a secured cluster: see `broker/security/users/secured-store.ts`. */
       isSecured: optional(flag),
       /** The master has compacted topics: a replica with an empty log must copy them first. */
       hasCompacted: optional(flag),

@@ -2,7 +2,7 @@
  * A call about one queue, which the proxy passes on to the broker of that queue.
  *
  * The call uses the client's own connection, and contains the client id. A broker that has lost the end
- * of its log trusts only offsets that it has given to the same client (`broker/offsets/readers.ts`).
+ * of its log trusts only offsets that it has given to the same client (`broker/clients/lost-offsets/readers.ts`).
  */
 
 import { CLIENT_ID, EXACT_NAME, Failure, responseCodes } from '../../protocol/mod.ts';

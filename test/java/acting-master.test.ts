@@ -20,7 +20,7 @@ const TOPIC = 'Waiting';
 const [UPDATE_AND_CREATE_TOPIC, GET_BROKER_HA_STATUS] = [17, 907];
 const [QUERY_CONSUMER_OFFSET, UPDATE_CONSUMER_OFFSET] = [14, 15];
 const PATIENT = { timeout: 120_000, interval: 200 };
-/** Only the search has the machine to itself. `broker/acting/acting.gate.test.ts` has the exact times. */
+/** Only the search has the machine to itself. `broker/features/acting-master/acting.gate.test.ts` has the exact times. */
 const SLOWEST_MS = isSearch ? 3000 : 6000;
 
 /** The keys of RocketMQ's files for this layout, and earlier checks of transactions. */

@@ -25,7 +25,7 @@ export function subjects(log: readonly string[]): string[] {
   return log
     .filter((subject) => !subject.startsWith('Merge '))
     .filter((subject) => {
-      // A part of an area is allowed too: `broker/sending: …`.
+      // A part of an area is allowed too: `broker/send: …`.
       const match = /^([a-z][a-z/-]*(?:, [a-z][a-z/-]*)*): \S/.exec(subject);
       const named = match?.[1]?.split(', ').map((area) => area.split('/', 1)[0] ?? '');
       return named?.some((area) => !areas.has(area)) ?? true;

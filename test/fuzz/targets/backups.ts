@@ -9,13 +9,13 @@ import {
   NO_LINK,
   partKey,
   requireManifest,
-} from '../../../broker/backup/catalog.ts';
-import { choose } from '../../../broker/backup/choice.ts';
-import { offerOf } from '../../../broker/backup/compacted.ts';
-import { download } from '../../../broker/backup/download.ts';
-import { restore } from '../../../broker/backup/restore.ts';
-import { BLOCK_BYTES, tarHeader } from '../../../broker/backup/tar.ts';
-import type { Key } from '../../../broker/keys/key.ts';
+} from '../../../broker/features/backup/catalog.ts';
+import { choose } from '../../../broker/features/backup/choice.ts';
+import { offerOf } from '../../../broker/features/backup/compacted.ts';
+import { download } from '../../../broker/features/backup/download.ts';
+import { restore } from '../../../broker/features/backup/restore.ts';
+import { BLOCK_BYTES, tarHeader } from '../../../broker/features/backup/tar.ts';
+import type { Key } from '../../../broker/security/keys/key.ts';
 import { decryptArchive, encryptArchive, KeyFile } from '../../../broker/mod.ts';
 import { type Bucket, BucketError } from '../../../bucket/mod.ts';
 import { Refusal } from '../../../bucket/refusals.ts';

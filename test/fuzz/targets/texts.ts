@@ -1,8 +1,8 @@
 /** Small formats: ids, handles, addresses, times, traces, and the ACL file of RocketMQ. */
 import { parseRange } from '../../../access/address-range.ts';
 import { usersOfPlainAcl } from '../../../admin/users/plain-acl.ts';
-import { parseTime } from '../../../broker/options/times.ts';
-import { parseAttributes } from '../../../broker/topics/attributes.ts';
+import { parseTime } from '../../../broker/storing/times.ts';
+import { parseAttributes } from '../../../broker/tables/topics/attributes.ts';
 import { parseTime as parseTypedTime } from '../../../cli/admin/times.ts';
 import { parseTrace } from '../../../client/messages/trace-records.ts';
 import { parseLabels } from '../../../metrics/mod.ts';

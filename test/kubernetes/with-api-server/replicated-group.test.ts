@@ -145,7 +145,7 @@ test('pods are replaced one after another, and the master hands over before', as
   );
   expect(outcome.longestPauseMs).toBeLessThan(5000);
   console.log(`rolling update: a delivery took up to ${outcome.longestDeliveryMs} ms`);
-  // `broker/failover/rolling-update.gate.test.ts` has the exact limits.
+  // `broker/replication/controllers/rolling-update.gate.test.ts` has the exact limits.
   expect(outcome.longestDeliveryMs).toBeLessThan(5000);
 });
 

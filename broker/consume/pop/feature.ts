@@ -1,0 +1,87 @@
+/** POP: the broker hands out single messages, and repeats those that nobody acknowledges. */
+import { orderInfoTable, requestModeTable } from '../../../protocol/bodies/mod.ts';
+import { openCanary } from '../../features/canary/feature.ts';
+import { RequestModes } from './request-modes.ts';
+import type { Sharing } from '../../kernel/hooks.ts';
+import type { Kernel } from '../../kernel/kernel.ts';
+import { modeLines } from '../../tables/files/line-formats.ts';
+import { withJavaNumbers } from '../../tables/files/metadata-file.ts';
+import { FirstOffsets } from '../queues/first-offsets.ts';
+import { openTimers } from '../../send/timers/feature.ts';
+import { ackHandlers } from './ack-handlers.ts';
+import { assignmentHandlers } from './assignment-handlers.ts';
+import { OrderTable } from './order-table.ts';
+import { observePop } from './pop-gauges.ts';
+import { popHandlers } from './pop-handlers.ts';
+import { PopService } from './pop-service.ts';
+
+interface Shared {
+  readonly pop: PopService;
+  readonly firstOffsets: FirstOffsets;
+}
+
+export function openPop(kernel: Kernel): Sharing<Shared> {
+  const { features, internalErrors, role } = kernel;
+  const { modes, orders } = declareTables(kernel);
+  const { canaries } = features.require(openCanary);
+  const firstOffsets = new FirstOffsets(kernel);
+  const pop = new PopService({
+    ...kernel,
+    ...features.require(openTimers),
+    quotas: kernel.receiveQuotas,
+    canaries,
+    orders,
+  });
+  // After the timers, whose state it needs.
+  role.whileMaster(pop);
+  observePop(pop);
+  return {
+    shared: { pop, firstOffsets },
+    handlers: {
+      ...popHandlers(pop, firstOffsets),
+      ...ackHandlers(pop),
+      ...assignmentHandlers({ ...kernel, canaries, modes }),
+    },
+    info() {
+      const { unacked } = pop;
+      if (unacked === undefined) return undefined;
+      return { popUnackedMessages: String(unacked), popTimerNotes: String(pop.waitingNotes) };
+    },
+    services: { serving: { stop: () => void pop.finish() } },
+    isBusy: () => !pop.finish(),
+    releaseHeld: (connection) => pop.polls.held.giveUpOn(connection),
+    forgetTopic: ({ name }) => modes.forgetTopic(name),
+    deleteTopic(name) {
+      // Do not await it. If POP fails to record the deletion, its next load finds the topic missing.
+      const restarted = pop.restart((queue) => queue.topic === name);
+      internalErrors.watch('end the pops of a deleted topic', restarted);
+    },
+    forgetGroup(group) {
+      modes.forgetGroup(group);
+      pop.polls.wakeAll();
+    },
+    deleteProgress: (name) => pop.restart(({ group }) => group === name),
+  };
+}
+
+function declareTables({ tables }: Kernel) {
+  const modes = new RequestModes();
+  tables.declare({
+    table: modes,
+    file: 'messageRequestMode.json',
+    codec: requestModeTable,
+    lines: modeLines(modes),
+    saved: 'atOnce',
+    exists: 'withJournal',
+    journal: { modes },
+  });
+  const orders = new OrderTable();
+  tables.declare({
+    table: orders,
+    file: 'consumerOrderInfo.json',
+    codec: withJavaNumbers(orderInfoTable),
+    saved: 'periodically',
+    exists: 'onceUsed',
+  });
+  return { modes, orders };
+}

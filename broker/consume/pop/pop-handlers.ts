@@ -1,0 +1,290 @@
+/** Requests that read messages or wait for them: pop, peek and notification. */
+
+import { type brokerRequests, isOneway, responseCodes } from '../../../protocol/mod.ts';
+import { type Handlers, NO_ANSWER, type Request, type Response } from '../../../remoting/mod.ts';
+import { FatalError } from '../../../runtime/mod.ts';
+import type { FirstOffsets } from '../queues/first-offsets.ts';
+import { POP_MESSAGES_MAX } from './message-bits.ts';
+import type { Poll } from './polls.ts';
+import { type PopAnswer, type PopOptions, queueOffsetsOf, take } from './pop-answer.ts';
+import type { PopService } from './pop-service.ts';
+import {
+  type Addressed,
+  attemptOf,
+  NO_FILTER,
+  requireFilter,
+  requireInTime,
+  requireInvisibleTime,
+  requireReadable,
+  requireWithin,
+  waitMsOf,
+} from './request-checks.ts';
+import { type Loading, type ReadOptions, Selection } from './selection.ts';
+import { PopState } from './state.ts';
+
+type Table = typeof brokerRequests;
+type Names = 'POP_MESSAGE' | 'PEEK_MESSAGE' | 'NOTIFICATION' | 'POLLING_INFO' | 'POP_ROLLBACK';
+
+interface Search<T> {
+  /** The `loading` of the search's last selection. */
+  loading: Loading | undefined;
+  readonly client?: ReadOptions['client'];
+  /** The answer, or the milliseconds until the next search. */
+  find(): T | Promise<T> | number;
+  nothing(isFull: boolean): T;
+}
+
+interface Polling extends Pick<Request<Table, Names>, 'connection'> {
+  readonly name: string;
+  readonly header: Addressed & {
+    readonly pollTime: number;
+    readonly bornTime?: number | undefined;
+    readonly exp?: string | undefined;
+    readonly expType?: string | undefined;
+  };
+}
+
+/** A request waits this long for a read from disk, even if it does not wait for new messages. */
+const LOAD_WAIT_MS = 1000;
+const INIT_MODE_MIN = 0;
+/** If more than this many bytes wait to be sent to a client, each of its pops gets one message. */
+const UNSENT_BYTES_MAX = 4_194_304;
+
+export function popHandlers(
+  pop: PopService,
+  firstOffsets: FirstOffsets,
+): Pick<Handlers<Table>, Names> {
+  return {
+    POP_MESSAGE: (request) => {
+      if (isOneway(request.command)) return NO_ANSWER;
+      // Read the user now. By the time the request is served, the connection may have another user.
+      const { connection, header } = request;
+      const { userName } = connection;
+      const search = (awaited?: readonly number[]) =>
+        poll(pop, request, popSearch(pop, request, { userName, awaited }));
+      return pop.serve(connection, () => {
+        const awaited = findAwaited(pop, firstOffsets, header);
+        if (!(awaited instanceof Promise)) return search(awaited);
+        return awaited.then((found) => connection.goOn(true, () => search(found)));
+      });
+    },
+
+    NOTIFICATION: (request) =>
+      pop.serve(request.connection, () => poll(pop, request, notificationSearch(pop, request))),
+
+    PEEK_MESSAGE: (request) =>
+      poll(
+        pop,
+        { ...request, header: { ...request.header, pollTime: 0 } },
+        peekSearch(pop, request),
+      ),
+
+    POLLING_INFO: ({ header }) => {
+      const { topic, group, queueId } = peekOptions(pop, header, 1);
+      return { header: { pollingNum: pop.polls.count(topic.name, group, queueId) } };
+    },
+
+    POP_ROLLBACK: () => ({ remark: 'nothing to move: all checkpoints are in the log' }),
+  };
+}
+
+/** For a group that is new on this broker: the messages that it must not skip. */
+function findAwaited(
+  pop: PopService,
+  firstOffsets: FirstOffsets,
+  header: Request<Table, 'POP_MESSAGE'>['header'],
+) {
+  const { consumerGroup: group, initMode, topic: name } = header;
+  if (pop.hasPopped(name, group) || pop.parts.offsets.has(name, group)) return undefined;
+  const topic = pop.parts.topics.find(name);
+  if (topic === undefined) return undefined;
+  firstOffsets.noteArrival(name, group);
+  return initMode === INIT_MODE_MIN ? undefined : firstOffsets.findAwaited(topic, group);
+}
+
+function popSearch(
+  pop: PopService,
+  { command, header, connection }: Request<Table, 'POP_MESSAGE'>,
+  { userName, awaited }: Pick<PopOptions, 'awaited' | 'userName'>,
+): Search<PopAnswer> {
+  const { parts } = pop;
+  const { consumerGroup: group, invisibleTime, maxMsgNums } = header;
+  requireInTime(parts, header);
+  requireWithin('maxMsgNums', maxMsgNums, 1, POP_MESSAGES_MAX);
+  requireInvisibleTime(parts, invisibleTime);
+  const { isNew, topic } = peekOptions(pop, header, 1);
+  parts.quotas.requireCredit(topic, userName);
+  if (isNew) parts.offsetLimit.requireRoomForTopic(topic.name, group);
+  const options: PopOptions = {
+    topic,
+    group,
+    queueId: header.queueId,
+    startsAtEnd: header.initMode !== INIT_MODE_MIN,
+    awaited,
+    messagesMax: connection.waitingBytes > UNSENT_BYTES_MAX ? 1 : maxMsgNums,
+    filter: requireFilter(parts, header.exp, header.expType),
+    isOrdered: header.order === true,
+    attemptId: attemptOf(header),
+    isPeek: false,
+    isNew,
+    client: { id: parts.canaries.findClientId(group, connection, command.fields) },
+    bytesMax: () => connection.answerBytesMax,
+    invisibleMs: invisibleTime,
+    userName,
+    remote: connection.remote,
+  };
+  let restNum = 0;
+  return {
+    loading: undefined,
+    client: options.client,
+    find() {
+      const session = pop.requireSession();
+      const selection = new Selection(pop, session.state, options, this.loading);
+      this.loading = selection.loading;
+      if (selection.batches.length > 0) {
+        const answer = session.answers.whenSafe(take(parts, session, options, selection));
+        return connection.countUntil(answer, selection.bytes);
+      }
+      if (session.journal.hasUnsaved) parts.schedule();
+      restNum = selection.rest;
+      return selection.againMs;
+    },
+    nothing: (isFull) => ({
+      code: isFull ? responseCodes.POLLING_FULL : responseCodes.POLLING_TIMEOUT,
+      remark: 'NO_MESSAGE_IN_QUEUE',
+      header: {
+        popTime: parts.clock.wallMs(),
+        invisibleTime,
+        reviveQid: 0,
+        restNum,
+        startOffsetInfo: '',
+        msgOffsetInfo: '',
+      },
+    }),
+  };
+}
+
+function notificationSearch(
+  pop: PopService,
+  { command, connection, header }: Request<Table, 'NOTIFICATION'>,
+): Search<Response<Table, 'NOTIFICATION'>> {
+  const { parts } = pop;
+  const { exp, expType } = header;
+  const isFiltered = parts.config.useMessageFilterForNotification && Boolean(expType);
+  const options = {
+    ...peekOptions(pop, header, 1),
+    filter: isFiltered ? requireFilter(parts, exp, expType) : NO_FILTER,
+    filteredMax: parts.config.maxMessageFilterNumForNotification,
+    isOrdered: header.order === true,
+    attemptId: attemptOf(header),
+    client: { id: parts.canaries.findClientId(header.consumerGroup, connection, command.fields) },
+  };
+  return {
+    loading: undefined,
+    client: options.client,
+    find() {
+      const { state } = pop.requireSession();
+      const { againMs, batches, loading } = new Selection(pop, state, options, this.loading);
+      this.loading = loading;
+      // If the search hit its work limit, report that there are messages. Another search would only
+      // stop at the same offset.
+      return batches.length === 0 && againMs > 0
+        ? againMs
+        : Promise.resolve({ header: { hasMsg: true, pollingFull: false } });
+    },
+    nothing: (pollingFull) => ({ header: { hasMsg: false, pollingFull } }),
+  };
+}
+
+function peekSearch(
+  pop: PopService,
+  { header, connection: { userName } }: Request<Table, 'PEEK_MESSAGE'>,
+): Search<Response<Table, 'PEEK_MESSAGE'>> {
+  const { quotas } = pop.parts;
+  const options = peekOptions(pop, header, header.maxMsgNums);
+  quotas.requireCredit(options.topic, userName);
+  const fields = { popTime: 0, invisibleTime: 0, reviveQid: 0, restNum: 0 };
+  return {
+    loading: undefined,
+    find() {
+      const selection = new Selection(pop, pop.state ?? new PopState(), options, this.loading);
+      const bodies = selection.batches.map(({ records }) => records);
+      this.loading = selection.loading;
+      fields.restNum = selection.rest;
+      for (const records of bodies) {
+        quotas.count(options.topic, userName, queueOffsetsOf(records).length, records.length);
+      }
+      if (bodies.length === 0) return selection.againMs;
+      return { remark: 'FOUND', header: fields, body: Buffer.concat(bodies) };
+    },
+    nothing: () => ({
+      code: responseCodes.PULL_NOT_FOUND,
+      remark: 'NO_MESSAGE_IN_QUEUE',
+      header: fields,
+    }),
+  };
+}
+
+function poll<T>(
+  pop: PopService,
+  { name, header, connection }: Polling,
+  search: Search<T>,
+): T | Promise<T> {
+  if (connection.closed) return search.nothing(false);
+  const first = search.find();
+  if (typeof first !== 'number') return first;
+  const pollMs = waitMsOf(pop.parts, header);
+  const waitMs = search.loading === undefined ? pollMs : Math.max(pollMs, LOAD_WAIT_MS);
+  if (waitMs <= 0) return search.nothing(false);
+  const { promise, resolve, reject } = Promise.withResolvers<T>();
+  const { topic, consumerGroup: group, queueId, order = false } = header;
+  const { clock } = pop.parts;
+  const pollEndMs = waitMs > pollMs ? clock.monotonicMs() + pollMs : Number.POSITIVE_INFINITY;
+  const attempt: Poll['attempt'] = () => {
+    try {
+      requireReadable(pop.parts, header, 'waiting');
+      const found = connection.closed ? search.nothing(false) : search.find();
+      if (typeof found !== 'number') resolve(found);
+      else if (search.loading !== undefined || clock.monotonicMs() < pollEndMs) return found;
+      else resolve(search.nothing(false));
+    } catch (error) {
+      if (error instanceof FatalError) throw error;
+      reject(error);
+    }
+    return 'ended';
+  };
+  const { exp = '', expType } = header;
+  // Include a notification's filter in its kind. Unlike a pop, it does not skip filtered messages.
+  const kind = `${name} ${queueId} ${order} ${waitMs > pollMs}${name === 'NOTIFICATION' ? ` ${expType} ${exp}` : ''}`;
+  const filterLength = exp.length;
+  const isSql = expType === 'SQL92';
+  const byTags = filterLength > '*'.length ? 'tags' : 'none';
+  const filter = isSql ? 'properties' : byTags;
+  const giveUp = (): void => resolve(search.nothing(false));
+  const isCanary = (): boolean =>
+    pop.parts.canaries.versionOf(group, search.client?.id) === 'canary';
+  const isHeld = pop.polls.hold(
+    { topic, group, queueId, kind, isCanary, connection, filter, filterLength, attempt, giveUp },
+    waitMs,
+    first,
+  );
+  return isHeld ? promise : search.nothing(true);
+}
+
+/** Checks a new request, which may create its group. */
+function peekOptions(pop: PopService, header: Addressed, messagesMax: number): ReadOptions {
+  const { consumerGroup: group, queueId } = header;
+  const topic = requireReadable(pop.parts, header, 'new');
+  return {
+    topic,
+    group,
+    queueId,
+    startsAtEnd: false,
+    messagesMax,
+    filter: NO_FILTER,
+    isOrdered: false,
+    attemptId: undefined,
+    isPeek: true,
+    isNew: !pop.hasPopped(topic.name, group),
+  };
+}

@@ -1,0 +1,30 @@
+/** The offsets of queues, and what must wait for their readers: removed queues and tombstones. */
+import { openCanary } from '../../features/canary/feature.ts';
+import type { Sharing } from '../../kernel/hooks.ts';
+import type { Kernel } from '../../kernel/kernel.ts';
+import { offsetHandlers } from './offset-handlers.ts';
+import { openPop } from '../pop/feature.ts';
+import { findTombstoneReaders } from '../retention/tombstones.ts';
+import { logicalOffsetHandlers } from '../static-topics/offset-handlers.ts';
+import { QueueRemovals } from './queue-removals.ts';
+
+interface Shared {
+  readonly queueRemovals: QueueRemovals;
+}
+
+export function openQueues(kernel: Kernel): Sharing<Shared> {
+  const { features, replication, role, store } = kernel;
+  const parts = { ...kernel, ...features.require(openPop) };
+  const queueRemovals = new QueueRemovals(parts);
+  role.whileMaster(queueRemovals);
+  store.compaction.findReaders = (queue) => findTombstoneReaders(parts, queue);
+  const ordinary = offsetHandlers({
+    ...parts,
+    canaryPulls: features.require(openCanary).canaryPulls,
+    isCatchingUp: () => replication.isCatchingUp,
+  });
+  return {
+    shared: { queueRemovals },
+    handlers: logicalOffsetHandlers({ ...kernel, ordinary }),
+  };
+}

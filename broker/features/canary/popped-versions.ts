@@ -1,0 +1,87 @@
+/**
+ * Tracks the stable and the canary version in one queue of a POP group, during one pop.
+ *
+ * The group's position is the offset of the slower version, so every earlier message was popped. The
+ * offset of the faster version is saved only as a hint. If the hint is lost, messages come twice, but
+ * none is skipped. An ordered group needs no hint, because neither version overtakes the other.
+ */
+import {
+  CONSUMER_VERSIONS,
+  type ConsumerVersion,
+  type VersionAhead,
+} from '../../../protocol/bodies/mod.ts';
+import type { PropertyReader } from '../../../store/mod.ts';
+import { type Assignment, assignmentAfterEnd, type Canaries } from './canaries.ts';
+import { VersionFilter } from './version-filter.ts';
+
+/** Where the next pops of a group begin in a queue. */
+export interface PopPosition {
+  readonly next: number | undefined;
+  readonly ahead: VersionAhead | undefined;
+}
+
+interface VersionParts {
+  readonly canaries: Pick<Canaries, 'expressionOf'>;
+  readonly store: { readonly properties: Pick<PropertyReader, 'find'> };
+}
+
+interface Popping {
+  readonly assignment?: Assignment | undefined;
+  readonly isOrdered: boolean;
+}
+
+export class PoppedVersions {
+  readonly filter: VersionFilter;
+  readonly start: number;
+  readonly #assignment: Assignment;
+  readonly #isOrdered: boolean;
+  readonly #positions: Readonly<Record<ConsumerVersion, number>>;
+
+  /** Returns undefined if the group has no canary and both versions are at the same offset. */
+  static find(parts: VersionParts, position: PopPosition, popping: Popping) {
+    const { ahead } = position;
+    const assignment = popping.assignment ?? (ahead && assignmentAfterEnd(ahead.messages));
+    return assignment && new PoppedVersions(parts, position, assignment, popping.isOrdered);
+  }
+
+  private constructor(
+    { canaries, store }: VersionParts,
+    position: PopPosition,
+    assignment: Assignment,
+    isOrdered: boolean,
+  ) {
+    const { messages, versions } = assignment;
+    const isValid = !isOrdered && position.ahead?.messages === messages;
+    const positions = positionsOf(isValid ? position : { next: position.next, ahead: undefined });
+    this.#assignment = assignment;
+    this.#isOrdered = isOrdered;
+    this.#positions = positions;
+    this.start = Math.min(...versions.map((version) => positions[version]));
+    this.filter = new VersionFilter(store.properties, {
+      isForCanary: canaries.expressionOf(messages),
+      positionOf: (version) => positions[version],
+      versions,
+      isOrdered,
+    });
+  }
+
+  /** The position after this pop has read up to `end`, in a queue that ends at `queueEnd`. */
+  after(end: number, queueEnd: number): PopPosition & { readonly next: number } {
+    if (this.#isOrdered) return { next: end, ahead: undefined };
+    const { messages, versions } = this.#assignment;
+    const [stable = 0, canary = 0] = CONSUMER_VERSIONS.map((version) => {
+      const former = this.#positions[version];
+      return Math.min(queueEnd, versions.includes(version) ? Math.max(former, end) : former);
+    });
+    if (stable === canary) return { next: stable, ahead: undefined };
+    const version = stable > canary ? 'stable' : 'canary';
+    const ahead = { messages, version, offset: Math.max(stable, canary) } as const;
+    return { next: Math.min(stable, canary), ahead };
+  }
+}
+
+export function positionsOf({ ahead, next = 0 }: PopPosition): Record<ConsumerVersion, number> {
+  const positions = { stable: next, canary: next };
+  if (ahead !== undefined) positions[ahead.version] = Math.max(next, ahead.offset);
+  return positions;
+}

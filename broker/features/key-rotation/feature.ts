@@ -1,0 +1,23 @@
+/** Follows the file of encryption keys, and reports which data still needs an old key. */
+import { backup } from '../backup/feature.ts';
+import type { Feature } from '../../kernel/hooks.ts';
+import type { Kernel } from '../../kernel/kernel.ts';
+import { openTier } from '../tier/feature.ts';
+import { openUsers } from '../../security/users/feature.ts';
+import { KeyRotation } from './key-rotation.ts';
+
+export function openKeyRotation(kernel: Kernel): Feature {
+  const { features, replication } = kernel;
+  const rotation = new KeyRotation({
+    ...kernel,
+    replicas: replication.replicas,
+    userSharing: features.require(openUsers).userSharing,
+    backups: features.find(backup),
+    tiering: features.find(openTier)?.tiering,
+  });
+  return {
+    info: () => rotation.runtimeInfo,
+    services: { serving: rotation },
+    isReady: () => rotation.isReady,
+  };
+}

@@ -1,0 +1,39 @@
+/** The dependencies that the modules for light queues and lite topics share. */
+import type { Clock, Log } from '../../../../runtime/mod.ts';
+import type { DeliveryCounts } from '../../../clients/delivery-counts.ts';
+import type { HeldMemory } from '../../../clients/held-memory.ts';
+import type { SubscriptionGroups } from '../../../tables/groups/subscription-groups.ts';
+import type { BrokerConfig } from '../../../config.ts';
+import type { LogTables } from '../../../storing/journal/log-tables.ts';
+import type { BrokerRole } from '../../../storing/role.ts';
+import type { RequireShare } from '../../../tables/files/table-limit.ts';
+import type { ConsumerOffsets } from '../../../tables/offsets/consumer-offsets.ts';
+import type { LostOffsets } from '../../../clients/lost-offsets/lost-offsets.ts';
+import type { Admission } from '../../../storing/admission.ts';
+import type { Intake } from '../../../storing/intake.ts';
+import type { Topics } from '../../../tables/topics/topics.ts';
+import type { RateQuotas } from '../../../security/users/rate-quotas.ts';
+import type { TieredParts } from './tiered.ts';
+
+export interface LightParts extends TieredParts {
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly config: BrokerConfig;
+  readonly memoryBytes: number;
+  readonly requireShare: RequireShare;
+  readonly role: Pick<BrokerRole, 'isMaster' | 'isNew' | 'isStandby'>;
+  readonly intake: Intake;
+  readonly admission: Admission;
+  readonly topics: Topics;
+  readonly groups: SubscriptionGroups;
+  /** The offsets of ordinary topics. Light queue offsets from RocketMQ also land in this table. */
+  readonly offsets: ConsumerOffsets;
+  readonly lostOffsets: LostOffsets;
+  readonly quotas: RateQuotas;
+  readonly heldMemory: HeldMemory;
+  readonly delivered: DeliveryCounts;
+  readonly logTables: LogTables;
+  /** Resolves when the changes of `offsets` are safe. */
+  readonly whenOffsetsSafe: () => Promise<void>;
+  readonly schedule: () => void;
+}

@@ -1,0 +1,75 @@
+/**
+ * Collects the state of this site's other broker groups, for a group that has never reached the other
+ * site. The controllers report the generation of the other groups. Only the brokers of those groups can
+ * report whether this site is the primary.
+ */
+import { type SiteStatus, siteStatus } from '../../../protocol/bodies/mod.ts';
+import { brokerRequests } from '../../../protocol/mod.ts';
+import { requireExpected, withoutAnswer } from '../../replication/members.ts';
+import type { Replication } from '../../replication/replication.ts';
+import { type ClusterGroupParts, visitClusterGroups } from '../../security/users/cluster-groups.ts';
+import type { OtherGroups } from './rules.ts';
+
+const ASK_MS = 1000;
+const ANSWER_MS = 2000;
+
+export interface NeighbourParts extends ClusterGroupParts {
+  readonly nameServers: ClusterGroupParts['nameServers'] & { readonly isConfigured: boolean };
+  readonly replication: Replication;
+  readonly site: { askForGeneration(): Promise<number> };
+}
+
+export class Neighbours {
+  readonly #parts: NeighbourParts;
+  #last: OtherGroups | undefined;
+  #dueMs = Number.NEGATIVE_INFINITY;
+
+  constructor(parts: NeighbourParts) {
+    this.#parts = parts;
+  }
+
+  /** Undefined until the controllers have answered, and each broker has answered or failed. */
+  get last(): OtherGroups | undefined {
+    return this.#parts.nameServers.isConfigured ? this.#last : { generation: 0, statuses: [] };
+  }
+
+  /** Call this often while `last` is needed. */
+  keepCurrent(): void {
+    const { nameServers, replication } = this.#parts;
+    const { clock, internalErrors } = replication.runtime;
+    if (!nameServers.isConfigured || clock.monotonicMs() < this.#dueMs) return;
+    this.#dueMs = Number.POSITIVE_INFINITY;
+    const asking = this.#askAll().finally(() => (this.#dueMs = clock.monotonicMs() + ASK_MS));
+    internalErrors.watch('ask the other groups of this site', asking);
+  }
+
+  async #askAll(): Promise<void> {
+    const { config, isStopped } = this.#parts.replication;
+    const generation = await this.#parts.site.askForGeneration().catch(withoutAnswer);
+    if (generation === undefined) return;
+    const answers = new Map<string, Promise<SiteStatus | undefined>>();
+    await visitClusterGroups(this.#parts, {
+      isStopped,
+      onError: requireExpected,
+      visit: (groups) => {
+        for (const [name, brokers] of groups) {
+          for (const address of name === config.brokerName ? [] : brokers.values()) {
+            if (!answers.has(address)) answers.set(address, this.#ask(address));
+          }
+        }
+      },
+    });
+    const statuses = (await Promise.all(answers.values()))
+      .filter((status) => status !== undefined)
+      .filter(({ own }) => own.isElected && own.logEnd > 0 && own.siteName === config.siteName);
+    this.#last = { generation, statuses };
+  }
+
+  async #ask(address: string): Promise<SiteStatus | undefined> {
+    const request = { header: {}, timeoutMs: ANSWER_MS };
+    const answer = await this.#parts.otherBrokers.client
+      .request(address, brokerRequests.GET_SITE_STATUS, request)
+      .catch(withoutAnswer);
+    return answer?.body.length ? siteStatus.decode(answer.body) : undefined;
+  }
+}

@@ -1,0 +1,176 @@
+/**
+ * Loads the tiered messages of light queues. Readers ask again when the messages are loaded. A failed
+ * load never makes messages look missing: readers wait, and the load is repeated.
+ *
+ * When the cache is full, the least recently used queue is evicted.
+ */
+import type { TieredFile } from '../../../protocol/bodies/mod.ts';
+import { Failure } from '../../../protocol/mod.ts';
+import { type Clock, sleep } from '../../../runtime/mod.ts';
+import type { LightQueue, LogStore } from '../../../store/mod.ts';
+import type { LightHistory, LightPart, LightPast, Mark } from './light-history.ts';
+import { Turns } from './turns.ts';
+
+const LOADS_MAX = 32;
+/** Number of cached parts per queue. This many groups can read a queue at different offsets. */
+const PARTS_A_QUEUE = 4;
+/** Estimated memory of one queue, mark or record, without the bytes of the record. */
+const OVERHEAD_BYTES = 256;
+const RETRY_MS = 300;
+
+export interface LightReadsParts {
+  readonly clock: Clock;
+  readonly store: LogStore;
+  readonly history: LightHistory;
+  readonly cacheBytes: number;
+  /** Throws a `BucketError` while this broker may not know all files. */
+  readonly requireFiles: () => readonly TieredFile[];
+  readonly cutoffMsOf: (name: string) => number;
+  readonly onLoaded: (name: string) => void;
+  readonly onFailure: (error: unknown) => void;
+}
+
+type Waiting = (() => void)[];
+
+/** Valid until the log's start moves. A queue that is recreated meanwhile has no tiered messages. */
+interface QueueState extends Omit<LightPast, 'files'> {
+  readonly logStart: number;
+  readonly lastStoreMs: number;
+  /** The marks cover the offsets from `from` on. */
+  known: { readonly from: number; readonly marks: readonly Mark[] };
+  parts: readonly LightPart[];
+  bytes: number;
+  /** Waiting readers, by their load's first offset. Undefined in the pause after a failed load. */
+  readonly loads: Map<number, Waiting | undefined>;
+}
+
+export class LightReads {
+  readonly counts = { hits: 0, misses: 0 };
+  readonly #parts: LightReadsParts;
+  readonly #turns = new Turns(LOADS_MAX);
+  /** The least recently used comes first. */
+  readonly #states = new Map<string, QueueState>();
+  #cachedBytes = 0;
+
+  constructor(parts: LightReadsParts) {
+    this.#parts = parts;
+  }
+
+  /** Finds an offset below the queue's `minOffset`. Returns undefined while the messages are loading. */
+  find(queue: LightQueue, offset: number): LightPart | undefined {
+    const state = this.#stateOf(queue);
+    const part = findPart(state, offset);
+    if (part === undefined) void this.#loadIfMissing(state, offset);
+    else this.counts.hits++;
+    return part;
+  }
+
+  /**
+   * Starts a load if `find` needs one, and calls `done` when the load succeeds or fails. Returns false,
+   * and never calls `done`, if waiting would not help `find`.
+   */
+  loads(queue: LightQueue, offset: number, done: () => void): boolean {
+    return this.#loadIfMissing(this.#stateOf(queue), offset)?.push(done) !== undefined;
+  }
+
+  /** The first message that was stored at `timeMs` or later; `minOffset` if none is tiered. */
+  async findByTime(queue: LightQueue, timeMs: number): Promise<number> {
+    const state = this.#stateOf(queue);
+    try {
+      return await this.#turns.run(() =>
+        this.#parts.history.findByTime(this.#pastOf(state), timeMs),
+      );
+    } catch (error) {
+      this.#parts.onFailure(error);
+      throw new Failure('SystemBusy', 'Cannot search tiered storage now: ask again');
+    }
+  }
+
+  #stateOf(queue: LightQueue): QueueState {
+    const { lastStoreMs, minOffset: end, name } = queue;
+    const logStart = this.#parts.store.minOffset;
+    const former = this.#forget(name);
+    const empty = { known: { from: end, marks: [] }, parts: [], bytes: OVERHEAD_BYTES };
+    const isValid = former?.logStart === logStart && former.end === end;
+    const state = isValid
+      ? former
+      : { ...empty, name, end, logStart, lastStoreMs, loads: new Map() };
+    this.#keep(state);
+    return state;
+  }
+
+  #pastOf({ end, lastStoreMs, logStart, name }: QueueState): LightPast {
+    const cutoffMs = this.#parts.cutoffMsOf(name);
+    const mayHave = (file: TieredFile): boolean =>
+      file.end <= logStart && file.firstMs <= lastStoreMs && file.lastMs >= cutoffMs;
+    return { name, end, files: this.#parts.requireFiles().filter(mayHave) };
+  }
+
+  #loadIfMissing(state: QueueState, offset: number): Waiting | undefined {
+    if (findPart(state, offset) !== undefined) return undefined;
+    if (state.loads.has(offset)) return state.loads.get(offset);
+    this.counts.misses++;
+    const waiting: Waiting = [];
+    state.loads.set(offset, waiting);
+    void this.#loadAndWake(state, offset, waiting);
+    return waiting;
+  }
+
+  async #loadAndWake(state: QueueState, offset: number, waiting: Waiting): Promise<void> {
+    const wake = (): void => {
+      for (const done of waiting.splice(0)) done();
+    };
+    try {
+      await this.#turns.run(() => this.#load(state, offset));
+    } catch (error) {
+      this.#parts.onFailure(error);
+      // Forget the marks, because their files may have moved or expired.
+      state.known = { from: state.end, marks: [] };
+      state.loads.set(offset, undefined);
+      wake();
+      await sleep(this.#parts.clock, RETRY_MS);
+    }
+    state.loads.delete(offset);
+    this.#parts.onLoaded(state.name);
+    wake();
+  }
+
+  async #load(state: QueueState, from: number): Promise<void> {
+    const { history } = this.#parts;
+    const past = this.#pastOf(state);
+    const known =
+      from < state.known.from ? { from, marks: await history.findMarks(past, from) } : state.known;
+    const part = await history.readPart(past, known.marks, from);
+    const present = this.#forget(state.name) ?? state;
+    state.known = known;
+    state.parts = [part, ...state.parts].slice(0, PARTS_A_QUEUE);
+    state.bytes = bytesOf(state);
+    this.#keep(present);
+  }
+
+  #keep(state: QueueState): void {
+    for (const oldest of this.#states.keys()) {
+      if (this.#cachedBytes + state.bytes <= this.#parts.cacheBytes) break;
+      this.#forget(oldest);
+    }
+    this.#states.set(state.name, state);
+    this.#cachedBytes += state.bytes;
+  }
+
+  #forget(name: string): QueueState | undefined {
+    const state = this.#states.get(name);
+    this.#states.delete(name);
+    this.#cachedBytes -= state?.bytes ?? 0;
+    return state;
+  }
+}
+
+function findPart({ parts }: QueueState, offset: number): LightPart | undefined {
+  return parts.find(({ end, from }) => from <= offset && offset < end);
+}
+
+function bytesOf({ known, parts }: QueueState): number {
+  const records = parts.flatMap((part) => part.records);
+  const overheadBytes = OVERHEAD_BYTES * (1 + known.marks.length + records.length);
+  return records.reduce((sum, { record }) => sum + record.length, overheadBytes);
+}

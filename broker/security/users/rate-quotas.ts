@@ -1,0 +1,137 @@
+/**
+ * Limits the messages and bytes per second of users and of topics.
+ *
+ * Each limit has a credit that grows with time, up to one second's worth. A request is served while
+ * there is credit, and may overdraw it. So a batch or message above the limit still passes, and the
+ * average rate stays within the limit.
+ */
+import type { Quota, RATE_QUOTAS } from '../../../protocol/bodies/mod.ts';
+import { decodeRecords, Failure } from '../../../protocol/mod.ts';
+import type { NoteRefusal } from '../../../remoting/mod.ts';
+import type { Clock } from '../../../runtime/mod.ts';
+import type { Users } from './users.ts';
+
+type Rate = (typeof RATE_QUOTAS)[number];
+
+/** The topic whose quota applies; undefined if the request counts only for its user. */
+type Limited = { readonly name: string; readonly quota: Quota | undefined } | undefined;
+
+export interface RateQuotaParts {
+  readonly clock: Clock;
+  readonly users: Pick<Users, 'find'>;
+  readonly noteRefusal: NoteRefusal;
+  /** The tenants' limits in `limits/`. Everything that counts for a quota counts for them too. */
+  readonly tenants: Pick<RateQuotas, 'count' | 'hasCredit' | 'requireCredit'>;
+}
+
+/** Property bytes that are not counted, because clients and brokers add properties to every message. */
+const FREE_PROPERTIES_BYTES = 1024;
+
+/** The bytes that a send counts against a quota. A batch's properties count for each message. */
+export function sentBytes(bodyBytes: number, propertiesBytes: number, messages = 1): number {
+  return bodyBytes + messages * Math.max(0, propertiesBytes - FREE_PROPERTIES_BYTES);
+}
+
+class Credit {
+  messages: number;
+  bytes: number;
+  readonly #messagesMax: number;
+  readonly #bytesMax: number;
+  #grownMs = 0;
+
+  constructor(messagesMax = Infinity, bytesMax = Infinity) {
+    this.messages = this.#messagesMax = messagesMax;
+    this.bytes = this.#bytesMax = bytesMax;
+  }
+
+  grow(nowMs: number): this {
+    const seconds = (nowMs - this.#grownMs) / 1000;
+    if (seconds <= 0) return this;
+    this.#grownMs = nowMs;
+    this.messages = Math.min(this.#messagesMax, this.messages + seconds * this.#messagesMax);
+    this.bytes = Math.min(this.#bytesMax, this.bytes + seconds * this.#bytesMax);
+    return this;
+  }
+}
+
+export class RateQuotas {
+  readonly #parts: RateQuotaParts;
+  readonly #direction: 'send' | 'receive';
+  readonly #messages: Rate;
+  readonly #bytes: Rate;
+  /** The credit of each quota. A changed quota is a new object, so it starts with full credit. */
+  readonly #credits = new WeakMap<Quota, Credit>();
+
+  constructor(parts: RateQuotaParts, direction: 'send' | 'receive') {
+    this.#parts = parts;
+    this.#direction = direction;
+    this.#messages = `${direction}Messages`;
+    this.#bytes = `${direction}Bytes`;
+  }
+
+  limits(userName: string): boolean {
+    const user = this.#parts.users.find(userName);
+    return (user?.quota ?? user?.tenant) !== undefined;
+  }
+
+  hasCredit(topic: Limited, userName: string): boolean {
+    return (
+      (this.#findUsedUp(topic?.quota) ?? this.#findUsedUp(this.#ofUser(userName))) === undefined &&
+      this.#parts.tenants.hasCredit(topic, userName)
+    );
+  }
+
+  requireCredit(topic: Limited, userName: string): void {
+    if (topic !== undefined) this.#require(topic.quota, 'topic', topic.name);
+    this.#require(this.#ofUser(userName), 'user', userName);
+    this.#parts.tenants.requireCredit(topic, userName);
+  }
+
+  count(topic: Limited, userName: string, messages: number, bytes: number): void {
+    this.#take(topic?.quota, messages, bytes);
+    this.#take(this.#ofUser(userName), messages, bytes);
+    this.#parts.tenants.count(topic, userName, messages, bytes);
+  }
+
+  /** Counts stored records against the user's quota only. */
+  countRecords(userName: string, records: Buffer): void {
+    if (!this.limits(userName)) return;
+    this.count(undefined, userName, [...decodeRecords(records)].length, records.length);
+  }
+
+  #ofUser(name: string): Quota | undefined {
+    return name === '' ? undefined : this.#parts.users.find(name)?.quota;
+  }
+
+  #require(quota: Quota | undefined, kind: 'topic' | 'user', name: string): void {
+    const rate = this.#findUsedUp(quota);
+    if (rate === undefined) return;
+    this.#parts.noteRefusal(`quota.${rate}`, { [kind]: name });
+    const amount = `${quota?.[rate]} ${rate === this.#messages ? 'messages' : 'bytes'} a second`;
+    const reason = `${kind} ${name} has used its quota of ${amount} on this broker`;
+    throw new Failure('FlowControl', `Cannot ${this.#direction} now: ${reason}`);
+  }
+
+  #findUsedUp(quota: Quota | undefined): Rate | undefined {
+    if (quota === undefined) return undefined;
+    const { messages, bytes } = this.#creditOf(quota);
+    if (messages < 1) return this.#messages;
+    return bytes < 1 ? this.#bytes : undefined;
+  }
+
+  #take(quota: Quota | undefined, messages: number, bytes: number): void {
+    if (quota === undefined) return;
+    const credit = this.#creditOf(quota);
+    credit.messages -= messages;
+    credit.bytes -= bytes;
+  }
+
+  #creditOf(quota: Quota): Credit {
+    let credit = this.#credits.get(quota);
+    if (credit === undefined) {
+      credit = new Credit(quota[this.#messages], quota[this.#bytes]);
+      this.#credits.set(quota, credit);
+    }
+    return credit.grow(this.#parts.clock.monotonicMs());
+  }
+}

@@ -1,0 +1,79 @@
+/** The sharing of users in a cluster that is so large that each group asks only its neighbours. */
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { replaceFile } from '../../../runtime/mod.ts';
+import { STORE } from '../../../simulation/clusters/servers.ts';
+import type { ClosedCluster } from '../../../test/fakes/closed-cluster.ts';
+import { withClosedCluster } from '../../../test/fakes/closed-cluster.ts';
+import { UserSharing } from './user-sharing.ts';
+
+const GROUPS = 20;
+const NEIGHBOURS = 6;
+const ROUND_MS = 2000;
+const names = Array.from({ length: GROUPS - 1 }, (_, at) => `g${String(at).padStart(2, '0')}`);
+
+async function findHolders(it: ClosedCluster, groups: readonly string[]): Promise<string[]> {
+  await using users = it.users;
+  const found = await Promise.all(groups.map((name) => users.findUser(`${name}:10911`, 'shop')));
+  return groups.filter((_, at) => found[at] !== undefined);
+}
+
+test('each group asks a few others for short answers, and a deletion in one reaches all', () =>
+  withClosedCluster({}, async (it) => {
+    await Promise.all(names.map((name) => it.startGroup(name)));
+    await it.addUser('shop');
+    await it.sleep(4 * ROUND_MS);
+    expect(await findHolders(it, names)).toEqual(names);
+    const answers = vi.spyOn(UserSharing.prototype, 'answer');
+    onTestFinished(() => answers.mockRestore());
+    await it.sleep(ROUND_MS);
+    expect(answers).toHaveBeenCalledTimes(GROUPS * NEIGHBOURS);
+    const sizes = answers.mock.results.map(({ value }) => (value as Buffer).length);
+    expect(Math.max(...sizes)).toBeLessThan(300);
+    await it.users.deleteUser('g07:10911', 'shop');
+    await it.sleep(3 * ROUND_MS + 100);
+    expect(await findHolders(it, names)).toEqual([]);
+  }));
+
+test('a change passes between groups whose neighbours all share no users', () =>
+  withClosedCluster({}, async (it) => {
+    const open = ['authenticationEnabled=false', 'authorizationEnabled=false'];
+    await Promise.all(names.map((name) => it.startGroup(name, name === 'g08' ? [] : open)));
+    await it.addUser('shop');
+    await it.sleep(2 * ROUND_MS);
+    expect(await findHolders(it, ['g08'])).toEqual(['g08']);
+  }));
+
+test.each(['restarts', 'keeps running'])(
+  'a group that %s learns of a deletion while all its neighbours have no power',
+  (how) =>
+    withClosedCluster({}, async (it) => {
+      const hosts = await Promise.all(names.map((name) => it.startGroup(name)));
+      await it.addUser('shop');
+      await it.sleep(4 * ROUND_MS);
+      if (how === 'restarts') hosts[5]?.kill();
+      for (const at of [6, 7, 8, 9, 13, 1]) hosts[at]?.crash();
+      await it.users.deleteUser(it.master, 'shop');
+      if (how === 'restarts') hosts[5]?.restart();
+      await it.sleep(5 * ROUND_MS);
+      expect(await findHolders(it, ['g05'])).toEqual([]);
+    }),
+);
+
+test('a new group takes only those users of an older version that all groups have', () =>
+  withClosedCluster({}, async (it) => {
+    const settings = ['brokerClusterName=old'];
+    const hosts = await Promise.all(names.map((name) => it.startGroup(name, settings)));
+    const user = { password: 'p', policies: [], userStatus: 'enable', userType: 'Normal' };
+    for (const [at, host] of hosts.entries()) {
+      host.kill();
+      const users = at === 10 ? { kept: user } : { kept: user, shop: user };
+      replaceFile(host.boot().disk, `${STORE}/config/gantry-users.json`, JSON.stringify({ users }));
+      host.kill();
+      host.restart();
+    }
+    await it.sleep(2 * ROUND_MS);
+    await it.startGroup('z', settings);
+    await using users = it.users;
+    const copied = (await users.users('z:10911')).map(({ username }) => username);
+    expect([copied.includes('kept'), copied.includes('shop')]).toEqual([true, false]);
+  }));

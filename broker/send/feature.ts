@@ -1,0 +1,46 @@
+/** Sends, replies, recalls, and the messages that consumers send back. */
+import { formatAddress } from '../../runtime/mod.ts';
+import { openDelays } from './delays/feature.ts';
+import { Duplicates } from './idempotence/duplicates.ts';
+import type { Feature } from '../kernel/hooks.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import { sendBackHandlers } from './retries/send-back.ts';
+import { openTimers } from './timers/feature.ts';
+import { openTransactions } from './transactions/feature.ts';
+import { AddedProperties } from './added-properties.ts';
+import { BornHosts } from './born-hosts.ts';
+import { fastBatch } from './fast-batch.ts';
+import { fastSend } from './fast-send.ts';
+import { recallHandlers } from './recall.ts';
+import { replyHandlers } from './reply.ts';
+import { sendHandlers } from './send.ts';
+import { UniqueKeys } from './unique-keys.ts';
+
+export function openSend(kernel: Kernel): Feature {
+  const { config, features, host, store } = kernel;
+  const addedProperties = new AddedProperties(config);
+  const parts = {
+    ...kernel,
+    ...features.require(openDelays),
+    ...features.require(openTimers),
+    ...features.require(openTransactions),
+    address: formatAddress(kernel.address),
+    lightQueues: store.light,
+    quotas: kernel.sendQuotas,
+    limits: kernel.sendLimits,
+    duplicates: new Duplicates(kernel),
+    bornHosts: new BornHosts(),
+    uniqueKeys: new UniqueKeys(kernel, host.address.subarray(-4)),
+    addedProperties,
+  };
+  return {
+    handlers: {
+      ...sendHandlers(parts),
+      ...replyHandlers(parts),
+      ...recallHandlers(parts),
+      ...sendBackHandlers(parts),
+    },
+    fastHandlers: { SEND_MESSAGE_V2: fastSend(parts), SEND_BATCH_MESSAGE: fastBatch(parts) },
+    onSettingsChanged: () => addedProperties.follow(config),
+  };
+}

@@ -1,0 +1,162 @@
+/**
+ * Detects duplicates: messages that are sent again because their sender did not get the answer.
+ *
+ * There is no table of received messages. The log has every message, and the index finds it by its
+ * unique key, which clients keep when they repeat a send. So a crash loses nothing, and a new
+ * master knows what its predecessor stored. Messages with the same key are compared, and only an
+ * equal one is a duplicate. In case of doubt, the message is stored.
+ */
+import {
+  type DecodedRecord,
+  Failure,
+  HALF_TOPIC,
+  isDerivedTopic,
+  PROPERTY,
+  type Properties,
+  parseProperties,
+} from '../../../protocol/mod.ts';
+import type { Clock } from '../../../runtime/mod.ts';
+import type { Appended, AppendStore, LogOffset, QueueStore, SearchStore } from '../../../store/mod.ts';
+import type { BrokerConfig } from '../../config.ts';
+import { findMessage } from '../../storing/store-message.ts';
+import type { Topic } from '../../tables/topics/topic.ts';
+
+export interface DuplicatesParts {
+  readonly clock: Pick<Clock, 'wallMs'>;
+  readonly config: Pick<BrokerConfig, 'idempotenceWindow'>;
+  readonly store: QueueStore & SearchStore & AppendStore;
+}
+
+export interface SentMessage {
+  readonly flag: number;
+  readonly body: Buffer;
+  readonly properties: Properties;
+}
+
+export interface Sending {
+  readonly topic: Topic;
+  /** Differs from `topic` if the message has to wait in another topic first. */
+  readonly storedIn: Topic;
+  readonly messages: readonly SentMessage[];
+}
+
+/** Maximum number of stored messages with the same key to compare, in addition to the batch itself. */
+const OTHERS_MAX = 16;
+/** The index knows times in whole seconds. */
+const INDEX_STEP_MS = 1000;
+/** The properties that must be equal. Others, such as a trace, may differ between attempts. */
+const content = [PROPERTY.UNIQUE_KEY, PROPERTY.TAGS, PROPERTY.KEYS];
+
+export class Duplicates {
+  readonly #parts: DuplicatesParts;
+
+  constructor(parts: DuplicatesParts) {
+    this.#parts = parts;
+  }
+
+  /**
+   * If this send repeats an earlier one, returns the messages that the earlier send has stored. Returns
+   * undefined if the send is new, or if neither the topic nor the sender asks for idempotence.
+   */
+  find(sending: Sending): readonly DecodedRecord[] | undefined {
+    const { store } = this.#parts;
+    const [first] = sending.messages;
+    const key = first?.properties.get(PROPERTY.UNIQUE_KEY);
+    // A slave must not acknowledge a message that its master may not have.
+    if (key === undefined || !isWanted(sending) || !store.isWritable) return undefined;
+    if (!store.keys.isOn) {
+      throw new Failure(
+        'IllegalMessage',
+        'Cannot store the message only once: this broker has no index to look for it (messageIndexEnable=false)',
+      );
+    }
+    let readsLeft = sending.messages.length + OTHERS_MAX;
+    for (const start of this.#candidates(sending, key, readsLeft)) {
+      const found = this.#compare(sending, start, readsLeft);
+      if (found.length === sending.messages.length) return found;
+      readsLeft -= found.length + 1;
+    }
+    return undefined;
+  }
+
+  /**
+   * Whether an older message may have the same key as `stored`, which was just appended. The test is
+   * fast and reads no log. In the rare case of true, the caller must undo the append and call `find`.
+   */
+  mayHave({ stored: topic }: Topic, stored: Appended): boolean {
+    const { config, store } = this.#parts;
+    const { uniqueKey, uniqueKeyStart, uniqueKeyEnd } = stored;
+    const hash = store.keys.hashOf(topic, uniqueKey, uniqueKeyStart, uniqueKeyEnd);
+    const sinceMs = stored.storeTimestamp - config.idempotenceWindow - INDEX_STEP_MS;
+    return !store.keys.isOn || store.keys.hasOlder(hash, sinceMs);
+  }
+
+  #candidates({ storedIn }: Sending, key: string, hitsMax: number): readonly LogOffset[] {
+    const { clock, config, store } = this.#parts;
+    const sinceMs = clock.wallMs() - config.idempotenceWindow - INDEX_STEP_MS;
+    const bytes = Buffer.from(key);
+    const hash = store.keys.hashOf(storedIn.stored, bytes, 0, bytes.length);
+    const found = store.keys.findNewest(hash, sinceMs, hitsMax);
+    // Only written messages can be read.
+    if ((found.at(-1) ?? 0) >= store.writtenEnd) store.write();
+    return found;
+  }
+
+  /** Reads stored messages from `start` on, and stops at the first that differs from the sent one. */
+  #compare({ topic, storedIn, messages }: Sending, start: number, readsMax: number) {
+    const found: DecodedRecord[] = [];
+    let at = start;
+    for (const message of messages.slice(0, readsMax)) {
+      const record = findMessage(this.#parts.store, at);
+      if (record === undefined && this.#parts.store.awaitsRepair(at)) refuseDuringRepair();
+      const isThere = record?.topic === storedIn.name && this.#isInQueue(storedIn, record);
+      if (!isThere || !isSame(record, message, topic)) break;
+      found.push(record);
+      // The messages of a batch are stored one after another.
+      at = this.#parts.store.rawLog.skipHeader(at + record.size);
+    }
+    return found;
+  }
+
+  /** Whether the message is still in its queue. The log also keeps the messages of a deleted topic. */
+  #isInQueue({ stored }: Topic, { logOffset, queueId, queueOffset }: DecodedRecord): boolean {
+    if (logOffset >= this.#parts.store.confirmOffset) return true;
+    const queue = stored.queue(queueId);
+    if (this.#parts.store.awaitsEntry(queue, queueOffset)) refuseDuringRepair();
+    return queue.logOffsetOf(queueOffset) === logOffset;
+  }
+}
+
+function refuseDuringRepair(): never {
+  const reason = 'an earlier message with its key is being repaired';
+  throw new Failure('SystemBusy', `Cannot store the message only once: ${reason}`);
+}
+
+/**
+ * Whether to check this send for duplicates. A message that a consumer republishes (it has the property
+ * REGION) is not checked. Nor is a half message, because one commit or rollback ends all its copies.
+ */
+function isWanted({ topic, storedIn, messages }: Sending): boolean {
+  if (isDerivedTopic(topic.name) || storedIn.name === HALF_TOPIC) return false;
+  return messages.every(
+    ({ properties }) =>
+      (topic.isIdempotent || properties.get(PROPERTY.IDEMPOTENT) === 'true') &&
+      !properties.has(PROPERTY.REGION),
+  );
+}
+
+function isSame(record: DecodedRecord, message: SentMessage, topic: Topic): boolean {
+  const stored = parseProperties(record.properties);
+  return (
+    record.flag === message.flag &&
+    record.body.equals(message.body) &&
+    lightQueuesOf(stored) === lightQueuesOf(message.properties) &&
+    content.every((name) => stored.get(name) === message.properties.get(name)) &&
+    (stored.get(PROPERTY.REAL_TOPIC) ?? record.topic) === topic.name
+  );
+}
+
+/** A message's light queues. Uses the lite topic if set: its queue is added only when storing. */
+function lightQueuesOf(properties: Properties): string | undefined {
+  return properties.get(PROPERTY.LITE_TOPIC) ?? properties.get(PROPERTY.INNER_MULTI_DISPATCH);
+}

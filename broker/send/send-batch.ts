@@ -1,0 +1,265 @@
+/**
+ * A batch: several messages for one queue in one request. Each is stored as a separate record, with its
+ * own properties followed directly by the batch's properties. A topic for batches stores the batch as a
+ * whole (`send-whole-batch.ts`).
+ */
+import {
+  BatchCursor,
+  decodeBatch,
+  encodeBatch,
+  Failure,
+  hasAnyProperty,
+  isDeadLetterTopic,
+  isOneway,
+  isRetryTopic,
+  PROPERTIES_BYTES_MAX,
+  PROPERTY,
+  type Properties,
+  parseProperties,
+  SENT_PROPERTIES_BYTES_MAX,
+} from '../../protocol/mod.ts';
+import {
+  type AppendStatus,
+  type LogOffset,
+  queueOffset,
+  STAGED_BYTES_MAX,
+} from '../../store/mod.ts';
+import { answerDuplicate } from './idempotence/duplicate-answer.ts';
+import { asksForLightQueues } from './light-routing.ts';
+import { delayLevelOf } from '../storing/delay-levels.ts';
+import { requireSent } from '../storing/append-failures.ts';
+import { RECORD_BYTES_MAX } from '../storing/store-message.ts';
+import { timeRequest } from './timers/timed-message.ts';
+import type { Topic } from '../tables/topics/topic.ts';
+import type { SendParts } from './fast-send.ts';
+import { requireKey } from './required-key.ts';
+import {
+  featureProperties,
+  requireNoBatch,
+  STRIPPED,
+  withoutProperty,
+} from './reserved-properties.ts';
+import {
+  addedPropertiesOf,
+  fillRequest,
+  type SignedSend,
+  type SlowSendParts,
+  TOPIC_BYTES_MAX,
+  takeUniqueKey,
+} from './send-request.ts';
+import { reportedOffset, type SendTarget } from './send-target.ts';
+import { sendWholeBatch } from './send-whole-batch.ts';
+import { requirePropertyRoom } from './sent-properties.ts';
+
+const VALUE_END = 2;
+
+export function sendBatch(parts: SlowSendParts, sent: SignedSend, target: SendTarget): void {
+  const request = withoutHandles(sent, parts.config.maxMessageSize);
+  const { topic, queueId } = target;
+  const { intake, config } = parts;
+  const { body, command, connection } = request;
+  requireBatchTopic(topic);
+  if (body.length > config.maxMessageSize) {
+    throw new Failure(
+      'UnfitMessage',
+      `Cannot store the batch: it has ${body.length} bytes, maxMessageSize is ${config.maxMessageSize}`,
+    );
+  }
+  // Drop the client's count of the messages; only the broker's count is used.
+  const shared = closed(
+    Buffer.from(withoutProperty(request.header.properties ?? '', PROPERTY.INNER_NUM)),
+  );
+  const sharedProperties = parseProperties(shared);
+  requireBatchable(parts, sharedProperties);
+  const mayNameSender =
+    parts.limits.mayNameSender(shared) || parts.limits.mayNameSender(request.body);
+  const added = addedPropertiesOf(parts, topic.name, request.userName, mayNameSender);
+  const extra = Buffer.concat([shared, added]);
+  const bytes = requireStorable(parts, new BatchCursor(body), extra, topic);
+  const key = sharedProperties.get(PROPERTY.UNIQUE_KEY);
+  if (isStoredWhole(topic, key)) {
+    sendWholeBatch(parts, request, target, { items: decodeBatch(body), properties: shared, key });
+    return;
+  }
+  if (answerIfDuplicate(parts, request, topic)) return;
+
+  requireRoom(bytes);
+  fillRequest(parts, request, { topic, queueId, properties: body });
+  intake.beginBatch(bytes);
+  intake.input.extraProperties = extra;
+  intake.input.scansExtraProperties = shared.length > 0;
+  const logOffsets: LogOffset[] = [];
+  requireSent(appendRest(parts, topic, new BatchCursor(body), logOffsets), parts);
+  if (isOneway(command)) return;
+  const fields = parts.answer.batchFields({
+    logOffsets,
+    queueId: target.reportedQueueId,
+    firstOffset: reportedOffset(
+      target,
+      queueOffset(intake.output.queueOffset - logOffsets.length + 1),
+    ),
+    key,
+  });
+  intake.acknowledge(connection, command.opaque, command.serialization === 'ROCKETMQ', {
+    fields,
+    isBatch: true,
+  });
+}
+
+/** Appends the message at the cursor `item`. The fields that all messages share must be set already. */
+export function appendItem(parts: SendParts, topic: Topic, item: BatchCursor): AppendStatus {
+  const { input } = parts.intake;
+  input.flag = item.flag;
+  input.bodyStart = item.bodyStart;
+  input.bodyEnd = item.bodyEnd;
+  input.propertiesStart = item.propertiesStart;
+  input.propertiesEnd = item.propertiesEnd;
+  return parts.intake.append(topic);
+}
+
+/** Appends the messages after `item` and fills `logOffsets`. If one fails, removes the whole batch. */
+export function appendRest(
+  parts: SendParts,
+  topic: Topic,
+  item: BatchCursor,
+  logOffsets: LogOffset[],
+): AppendStatus {
+  const { intake } = parts;
+  let isWhole = false;
+  try {
+    while (item.next()) {
+      const status = appendItem(parts, topic, item);
+      if (status !== 'stored') return status;
+      takeUniqueKey(parts);
+      logOffsets.push(intake.output.logOffset);
+    }
+    isWhole = true;
+    return 'stored';
+  } finally {
+    if (!isWhole && logOffsets[0] !== undefined) intake.rollBack(logOffsets[0]);
+  }
+}
+
+/** If the batch was stored before, sends the earlier answer again and returns true. */
+function answerIfDuplicate(
+  parts: SlowSendParts,
+  { body: batch, command, connection, header }: SignedSend,
+  topic: Topic,
+): boolean {
+  const text = header.properties ?? '';
+  if (!topic.isIdempotent && !text.includes(PROPERTY.IDEMPOTENT)) return false;
+  const shared = parseProperties(text);
+  const messages = decodeBatch(batch).map(({ flag, body, properties }) => {
+    return { flag, body, properties: new Map([...parseProperties(properties), ...shared]) };
+  });
+  const stored = parts.duplicates.find({ topic, storedIn: topic, messages });
+  if (stored === undefined) return false;
+  const duplicate = { command, connection, topic, properties: shared, isBatch: true };
+  answerDuplicate(parts, duplicate, stored);
+  return true;
+}
+
+function requireBatchTopic(topic: Topic): void {
+  if (isRetryTopic(topic.name)) {
+    throw new Failure('IllegalMessage', `batch request does not support retry group ${topic.name}`);
+  }
+  // Dead letters need the properties that the broker adds. A batch stored as one record lacks them.
+  if (isDeadLetterTopic(topic.name) && topic.stored.hasBatches) {
+    throw new Failure('IllegalMessage', 'Cannot store the batch: send dead letters one by one');
+  }
+  if (topic.bytes.length > TOPIC_BYTES_MAX) {
+    throw new Failure('IllegalMessage', `message topic length too long ${topic.bytes.length}`);
+  }
+}
+
+/** Checks all messages before any is stored. Returns an upper limit of the size of their records. */
+export function requireStorable(
+  parts: SendParts,
+  item: BatchCursor,
+  extra: Buffer,
+  topic: Topic,
+): number {
+  let bytes = 0;
+  while (item.next()) {
+    const { bodyStart, bodyEnd, propertiesStart, propertiesEnd } = item;
+    const propertiesBytes = propertiesEnd - propertiesStart + extra.length;
+    if (topic.isCompacted) {
+      const own = item.buffer.subarray(propertiesStart, propertiesEnd);
+      requireKey(topic, parseProperties(Buffer.concat([closed(own), extra])));
+    } else if (bodyEnd === bodyStart) {
+      throw new Failure(
+        'IllegalMessage',
+        'Cannot store the batch: one of its messages has no body',
+      );
+    }
+    if (propertiesBytes + 1 > PROPERTIES_BYTES_MAX) {
+      throw new Failure(
+        'IllegalMessage',
+        `Cannot store the batch: properties of a message have ${propertiesBytes} bytes, limit is ${PROPERTIES_BYTES_MAX}`,
+      );
+    }
+    if (propertiesBytes > SENT_PROPERTIES_BYTES_MAX) {
+      const own = closed(item.buffer.subarray(propertiesStart, propertiesEnd));
+      const shared = extra.subarray(0, extra.length - parts.addedProperties.bytes.length);
+      requirePropertyRoom(topic.name, Buffer.concat([own, shared]));
+    }
+    if (hasAnyProperty(item, propertiesStart, propertiesEnd, featureProperties)) {
+      requireBatchable(
+        parts,
+        parseProperties(item.buffer.subarray(propertiesStart, propertiesEnd)),
+      );
+    }
+    bytes += RECORD_BYTES_MAX + topic.bytes.length + bodyEnd - bodyStart + propertiesBytes;
+  }
+  if (item.count === 0) throw new Failure('IllegalMessage', 'Cannot store the batch: it is empty');
+  return bytes;
+}
+
+function requireBatchable(parts: SendParts, properties: Properties): void {
+  requireNoBatch(properties);
+  // This error makes the fast path leave the batch to `sendBatch`, which removes the property.
+  if (properties.has(STRIPPED)) {
+    throw new Failure('IllegalMessage', `Cannot store the batch: a message has ${STRIPPED}`);
+  }
+  if (asksForLightQueues(parts, properties)) {
+    throw new Failure(
+      'IllegalMessage',
+      'Cannot store the batch: send messages for lite topics and light queues one by one',
+    );
+  }
+  if (delayLevelOf(properties) <= 0 && timeRequest(properties) === undefined) return;
+  throw new Failure('IllegalMessage', 'Cannot store the batch: a batch cannot be delayed');
+}
+
+function requireRoom(bytes: number): void {
+  if (bytes <= STAGED_BYTES_MAX) return;
+  throw new Failure(
+    'IllegalMessage',
+    `Cannot store the batch: with all properties it has ${bytes} bytes, limit is ${STAGED_BYTES_MAX}`,
+  );
+}
+
+/** Whether the batch is stored as one record. As in RocketMQ, that requires a unique key. */
+function isStoredWhole(topic: Topic, key: string | undefined): key is string {
+  return key !== undefined && topic.stored.hasBatches;
+}
+
+/** Removes receipt handles. A body above `bytesMax` will be refused, so it is not decoded. */
+function withoutHandles(request: SignedSend, bytesMax: number): SignedSend {
+  const { body } = request;
+  const header = {
+    ...request.header,
+    properties: withoutProperty(request.header.properties ?? '', STRIPPED),
+  };
+  if (body.length > bytesMax || !body.includes(STRIPPED)) return { ...request, header };
+  const items = decodeBatch(body).map((item) => ({
+    ...item,
+    properties: withoutProperty(item.properties, STRIPPED),
+  }));
+  return { ...request, header, body: encodeBatch(items) };
+}
+
+function closed(properties: Buffer): Buffer {
+  if (properties.length === 0 || properties.at(-1) === VALUE_END) return properties;
+  return Buffer.concat([properties, Buffer.from([VALUE_END])]);
+}

@@ -1,0 +1,196 @@
+/**
+ * Delivers a message whose time has come, by storing a copy in its real topic. A message that is due
+ * much later is stored in the timer topic again instead.
+ */
+
+import {
+  type DecodedRecord,
+  PROPERTY,
+  type PropertyList,
+  TIMER_TOPIC,
+} from '../../../protocol/mod.ts';
+import { DiskError, type Runtime } from '../../../runtime/mod.ts';
+import {
+  type AppendStatus,
+  LOADING,
+  type LoadingReader,
+  type RecordStore,
+} from '../../../store/mod.ts';
+import type { Destination } from '../delays/delay-topic.ts';
+import type { Intake } from '../../storing/intake.ts';
+import { MessageReader } from '../../storing/message-reader.ts';
+import { findRealQueue } from '../../storing/real-queue.ts';
+import { copiesOfTurn, copyOf, storeMessage } from '../../storing/store-message.ts';
+import type { Topic } from '../../tables/topics/topic.ts';
+import { newTopic } from '../../tables/topics/topic-config.ts';
+import type { Topics } from '../../tables/topics/topics.ts';
+import { mayEscape } from './due-walk.ts';
+import type { OpenSlot } from './open-slot.ts';
+import { type RollConfig, setRollTime } from './rolling.ts';
+import { POSTPONED_MS, readOrPostpone, readTimed, type TimedMessage } from './timed-message.ts';
+import type { TimerCounts } from './timer-counts.ts';
+
+export interface DeliveryParts {
+  readonly runtime: Pick<Runtime, 'clock' | 'internalErrors' | 'log'>;
+  readonly store: RecordStore;
+  readonly config: RollConfig;
+  /** Called when the record of a postponed (`later`) message has been loaded from disk. */
+  readonly onLoaded: () => void;
+  readonly topics: Topics;
+  readonly intake: Intake;
+  readonly timerCounts: TimerCounts;
+  /** The messages that an acting master has already delivered through other broker groups. */
+  readonly escaped: {
+    readonly isAwaited: boolean;
+    hasTimed(dueMs: number, logOffset: number): boolean;
+  };
+}
+
+/** `later`: the message cannot be stored now. `damaged`: the timer log points to a wrong record. */
+export type Outcome = 'delivered' | 'stored again' | 'recalled' | 'lost' | 'later' | 'damaged';
+
+const TEMPORARY: readonly AppendStatus[] = ['busy', 'fenced', 'notWritable'];
+
+/** If a message must be loaded from disk, this many following messages are loaded too. */
+const MESSAGES_AHEAD = 128;
+
+type Slot = Pick<OpenSlot, 'due' | 'startMs' | 'isRecalled'>;
+
+export class Delivery {
+  readonly #parts: DeliveryParts;
+  readonly #reading: Parameters<typeof readOrPostpone>[0];
+  readonly #reader: MessageReader;
+  readonly #ifLoaded: LoadingReader;
+
+  constructor(parts: DeliveryParts) {
+    this.#parts = parts;
+    this.#reading = {
+      internalErrors: parts.runtime.internalErrors,
+      precisionMs: parts.config.timerPrecisionMs,
+    };
+    this.#reader = new MessageReader(parts.store);
+    this.#ifLoaded = parts.store.coldReader.openReader(parts.onLoaded);
+  }
+
+  get copiesOfTurn(): number {
+    return copiesOfTurn(this.#parts.intake);
+  }
+
+  readonly recalledBy = (logOffset: number): string | undefined | false => {
+    const record = this.#reader.find(logOffset);
+    if (record === undefined && this.#parts.store.awaitsRepair(logOffset)) return false;
+    return record && readOrPostpone(this.#reading, record, this.#reader.properties)?.recalls;
+  };
+
+  /** Delivers one message. A bug only postpones the message, because any master would hit the bug. */
+  deliver(logOffset: number, slot: Slot): Outcome {
+    try {
+      return this.#deliverAt(logOffset, slot);
+    } catch (error) {
+      return this.#postponeAfter(error, logOffset);
+    }
+  }
+
+  #postponeAfter(error: unknown, logOffset: number): Outcome {
+    const { internalErrors } = this.#parts.runtime;
+    internalErrors.contain('a timed message', error, { logOffset });
+    if (error instanceof DiskError) return 'later';
+    const outcome = internalErrors.attempt('a timed message', () => {
+      const record = this.#reader.find(logOffset);
+      return record && this.#postpone(record, this.#reader.properties);
+    });
+    return outcome ?? 'later';
+  }
+
+  #deliverAt(logOffset: number, slot: Slot): Outcome {
+    const { escaped, runtime, store } = this.#parts;
+    if (escaped.isAwaited) return 'later';
+    const record = store.coldReader.isCold(logOffset)
+      ? this.#findIfLoaded(logOffset, slot)
+      : this.#reader.find(logOffset);
+    if (record === LOADING) return 'later';
+    if (record !== undefined) return this.#deliverRecord(record, slot);
+    if (store.awaitsRepair(logOffset)) return 'later';
+    runtime.log.warn('Lost a timed message: the log was cleaned before its time', { logOffset });
+    return 'lost';
+  }
+
+  #findIfLoaded(logOffset: number, { due }: Slot) {
+    return this.#ifLoaded(
+      () => this.#reader.find(logOffset),
+      () => this.#parts.store.coldReader.requireRecords(due.listFirst(MESSAGES_AHEAD)),
+    );
+  }
+
+  #deliverRecord(record: DecodedRecord, slot: Slot): Outcome {
+    const properties = this.#reader.properties;
+    const timed = readTimed(record, properties, this.#reading.precisionMs);
+    if (timed === undefined) return 'damaged';
+    const isEarlier = slot.startMs < timed.outMs;
+    const isRecalled = timed.recalls !== undefined || slot.isRecalled(timed.topic, properties);
+    if (!isEarlier && isRecalled) return 'recalled';
+    const outcome = isEarlier
+      ? this.#storeAgain(record, properties)
+      : this.#deliver(record, properties, timed);
+    const isDone = outcome === 'delivered' || outcome === 'stored again';
+    if (isDone && !timed.isRepeated) this.#parts.timerCounts.deliver(timed.topic);
+    return outcome;
+  }
+
+  #deliver(record: DecodedRecord, properties: PropertyList, timed: TimedMessage): Outcome {
+    const { escaped, runtime, topics } = this.#parts;
+    if (escaped.hasTimed(timed.dueMs, record.logOffset) && mayEscape(timed)) {
+      return 'delivered';
+    }
+    const real = findRealQueue(properties);
+    if (real === undefined) {
+      runtime.log.warn('Skipped a timed message that names no queue', {
+        logOffset: record.logOffset,
+      });
+      return 'lost';
+    }
+    const { topic, queueId } = topics.forDelivery(real.name, real.queueId);
+    if (topic.unsupported !== undefined) return this.#postpone(record, properties);
+    properties.delete(PROPERTY.TIMER_ROLL_MS);
+    properties.set(PROPERTY.TIMER_ENQUEUE_MS, String(timed.storedMs));
+    properties.set(PROPERTY.TIMER_DEQUEUE_MS, String(runtime.clock.wallMs()));
+    const copy = { topic, queueId, properties: properties.bytes() };
+    const outcome = this.#store(record, copy, 'delivered');
+    if (outcome === 'delivered') this.#parts.intake.spans?.copied({ dueMs: timed.dueMs });
+    return outcome;
+  }
+
+  #postpone(record: DecodedRecord, properties: PropertyList): Outcome {
+    const outMs = Number(properties.get(PROPERTY.TIMER_OUT_MS)) + POSTPONED_MS;
+    properties.set(PROPERTY.TIMER_OUT_MS, String(outMs));
+    return this.#storeAgain(record, properties);
+  }
+
+  #storeAgain(record: DecodedRecord, properties: PropertyList): Outcome {
+    const times = Number(properties.get(PROPERTY.TIMER_ROLL_TIMES) ?? 0) + 1;
+    properties.set(PROPERTY.TIMER_ROLL_TIMES, String(times));
+    setRollTime(properties, this.#parts.config, this.#parts.runtime.clock.wallMs());
+    const topic = timerTopic(this.#parts.topics);
+    const destination = { topic, queueId: 0, properties: properties.bytes() };
+    return this.#store(record, destination, 'stored again');
+  }
+
+  #store(record: DecodedRecord, destination: Destination, done: Outcome): Outcome {
+    const { intake, runtime } = this.#parts;
+    const copy = copyOf(record, destination);
+    let status = storeMessage(intake, copy);
+    if (status !== 'stored' && !TEMPORARY.includes(status)) {
+      // Retry without the added properties. They are only informative, and may not have fitted.
+      status = storeMessage(intake, { ...copy, properties: record.properties });
+    }
+    if (status === 'stored') return done;
+    if (TEMPORARY.includes(status)) return 'later';
+    runtime.log.error('Cannot deliver a timed message', { logOffset: record.logOffset, status });
+    return 'lost';
+  }
+}
+
+/** The topic in which messages wait; created again if an operator has deleted it. */
+export function timerTopic(topics: Topics): Topic {
+  return topics.find(TIMER_TOPIC) ?? topics.create(newTopic(TIMER_TOPIC, 1));
+}

@@ -1,0 +1,69 @@
+/**
+ * Decides how undecided transactions are kept. They are stored again as the log grows or ages, so they
+ * neither leave with an old file nor keep it. Open ones stay for ever, given-up ones within two limits.
+ */
+import type { QueueStore, RetentionStore } from '../../../store/mod.ts';
+import type { BrokerConfig } from '../../config.ts';
+import { findExcess, KEPT_MS } from '../../storing/kept-limits.ts';
+import { ageOf, type HalfMessage, type HalfMessages } from './half-messages.ts';
+
+const HOUR_MS = 3_600_000;
+/** A start reads all transactions after the oldest undecided one, so that one moves even within a file. */
+const DISTANCE_BYTES = 16 * 1_048_576;
+/** Before all undecided messages move again, the log must grow by this multiple of their size. */
+const GROWTH_FACTOR = 4;
+
+export interface KeepingParts {
+  readonly config: Pick<BrokerConfig, 'fileReservedTime' | 'mappedFileSizeCommitLog'>;
+  readonly store: QueueStore & Pick<RetentionStore, 'retention'>;
+}
+
+export class Keeping {
+  readonly #parts: KeepingParts;
+  readonly #halves: HalfMessages;
+  /** The bytes that each topic must lose in this round. */
+  #excess = new Map<string, number>();
+  #releasedEnd = 0;
+
+  constructor(parts: KeepingParts, halves: HalfMessages) {
+    this.#parts = parts;
+    this.#halves = halves;
+  }
+
+  /** Call this before each round. Throws `DiskError`. */
+  measure(): void {
+    const bytesByTopic = new Map<string, number>();
+    for (const { size, topic } of this.#halves.givenUp) {
+      bytesByTopic.set(topic, (bytesByTopic.get(topic) ?? 0) + size);
+    }
+    this.#excess.clear();
+    if (bytesByTopic.size === 0) return;
+    const { totalBytes } = this.#parts.store.retention.measureRoom().log;
+    this.#excess = findExcess(bytesByTopic, totalBytes);
+  }
+
+  /** Makes all messages before the log offset `end` move, whatever that costs. */
+  release(end: number): void {
+    this.#releasedEnd = end;
+  }
+
+  mustMove(half: HalfMessage, nowMs: number): boolean {
+    const { config, store } = this.#parts;
+    if (half.logOffset < this.#releasedEnd) return true;
+    const fileOf = (offset: number) => Math.floor(offset / config.mappedFileSizeCommitLog);
+    const distance = store.appendedEnd - half.logOffset;
+    if (distance < DISTANCE_BYTES && fileOf(half.logOffset) === fileOf(store.appendedEnd)) {
+      return false;
+    }
+    const ageMsMax = Math.max(1, config.fileReservedTime / 2) * HOUR_MS;
+    return distance > GROWTH_FACTOR * this.#halves.bytes || ageOf(half, nowMs) > ageMsMax;
+  }
+
+  /** Whether a given-up transaction must be dropped. If so, its bytes count as freed. */
+  takeDrop({ size, state, topic }: HalfMessage): boolean {
+    if (state?.givenUpMs === undefined) return false;
+    const excess = this.#excess.get(topic) ?? 0;
+    if (excess > 0) this.#excess.set(topic, excess - size);
+    return excess > 0 || state.givenUpMs < this.#parts.store.expiry.cutoffMs(KEPT_MS);
+  }
+}

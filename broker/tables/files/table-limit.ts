@@ -1,0 +1,85 @@
+/**
+ * The limit for the number of topics or of consumer groups. Entries that are created automatically on
+ * first use may fill only three quarters of the limit, so that a careless client leaves room for
+ * administrators. The limit does not apply to existing entries, to entries copied from the master, or
+ * to entries that the broker must add for either of those.
+ */
+
+import { Failure } from '../../../protocol/mod.ts';
+import type { NoteRefusal } from '../../../remoting/mod.ts';
+import type { Clock } from '../../../runtime/mod.ts';
+import { HEAP_IS_FULL, type HeapGuard } from './heap-guard.ts';
+
+const MEMORY_PER_ENTRY = 16_384;
+/** One queue is allowed per this many bytes of memory. A queue in use needs 2.5 KiB. */
+const MEMORY_PER_QUEUE = 4096;
+const DEFAULT_MAX = 500_000;
+const FIRST_USE_SHARE = 3 / 4;
+
+/** `move`: an administrator of the cluster moves queues here from another broker group. */
+export type Creator = 'firstUse' | 'administrator' | 'move';
+
+/** Throws a `Failure` if the table may not grow to `size` entries by adding `name`. */
+export type TableLimit = (size: number, name: string, creator: Creator) => void;
+
+/** Throws a `Failure` if the tenant of this topic or group has used up its share of the table. */
+export type RequireShare = (
+  name: string,
+  table: {
+    readonly noun: string;
+    readonly size: number;
+    readonly sizeMax: number;
+    readonly entries: () => Iterable<readonly [name: string, amount: number]>;
+  },
+) => void;
+
+export const NO_LIMIT: TableLimit = () => undefined;
+
+const nouns = { topicsMax: 'topic', consumerGroupsMax: 'consumer group' } as const;
+type Option = keyof typeof nouns;
+
+export interface TableLimitParts {
+  readonly config: Readonly<Record<Option, number>>;
+  readonly clock: Pick<Clock, 'monotonicMs'>;
+  readonly memoryBytes: number;
+  readonly heap: HeapGuard;
+  readonly noteRefusal: NoteRefusal;
+}
+
+export function tableLimit(option: Option, parts: TableLimitParts): TableLimit {
+  const { config, memoryBytes, noteRefusal } = parts;
+  const byMemory = Math.min(DEFAULT_MAX, Math.floor(memoryBytes / MEMORY_PER_ENTRY));
+  return (size, name, creator) => {
+    const max = config[option] || byMemory;
+    const allowed = allowedFor(creator, max);
+    if (config[option] === 0 && parts.heap.isFull) {
+      noteRefusal('heap', { name });
+      throw new Failure('NoPermission', `Cannot create ${nouns[option]} ${name}: ${HEAP_IS_FULL}`);
+    }
+    if (size <= allowed) return;
+    noteRefusal(option, { name, allowed });
+    const how = creator === 'firstUse' ? ' by their first use' : '';
+    throw new Failure(
+      'NoPermission',
+      `Cannot create ${nouns[option]} ${name}: this broker takes at most ${allowed}${how}. Delete some, or raise ${option} (${max})`,
+    );
+  };
+}
+
+/** Limits the total number of queues, unless `topicsMax` is set. */
+export function queueLimit({ config, memoryBytes, noteRefusal }: TableLimitParts): TableLimit {
+  const max = Math.floor(memoryBytes / MEMORY_PER_QUEUE);
+  return (queues, name, creator) => {
+    const allowed = allowedFor(creator, max);
+    if (config.topicsMax > 0 || queues <= allowed) return;
+    noteRefusal('topicsMax', { name, queues, allowed });
+    throw new Failure(
+      'NoPermission',
+      `Cannot set topic ${name}: the topics would have ${queues} queues, and this broker has memory for ${allowed}. Delete some, or give it more memory`,
+    );
+  };
+}
+
+function allowedFor(creator: Creator, max: number): number {
+  return creator === 'firstUse' ? Math.floor(max * FIRST_USE_SHARE) : max;
+}

@@ -10,8 +10,8 @@ import {
 } from '../protocol/mod.ts';
 import { STORE } from '../simulation/clusters/servers.ts';
 import { Group } from '../test/fakes/group-world.ts';
-import { readBack } from './storing/journal/records.ts';
 import type { Broker } from './mod.ts';
+import { readBack } from './storing/journal/records.ts';
 
 const { SUCCESS, SYSTEM_BUSY } = responseCodes;
 const FIRST_FILE = '0'.repeat(20);

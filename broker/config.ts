@@ -28,18 +28,18 @@ import {
   tokenOptions,
   tracingOptions,
 } from '../config/mod.ts';
+import { popping } from './consume/pop/options.ts';
 import { acting } from './features/acting-master/options.ts';
 import { backingUp, checkBackups, restoring } from './features/backup/options.ts';
-import { checkDledger, dledgerOptions } from './replication/dledger/options.ts';
-import { idempotence } from './send/idempotence/options.ts';
 import { lightOptions } from './features/lite/options.ts';
-import { popping } from './consume/pop/options.ts';
-import { electing, replicating } from './replication/options.ts';
 import { checkSite, siteOptions } from './features/site/options.ts';
-import { cleaning, logFoldersOf, storing } from './storing/options.ts';
 import { checkTier, tierOptions } from './features/tier/options.ts';
+import { checkDledger, dledgerOptions } from './replication/dledger/options.ts';
+import { electing, replicating } from './replication/options.ts';
+import { idempotence } from './send/idempotence/options.ts';
 import { timing } from './send/timers/options.ts';
 import { transacting } from './send/transactions/options.ts';
+import { cleaning, logFoldersOf, storing } from './storing/options.ts';
 
 const topicName = /^[%|a-zA-Z0-9_-]{1,120}$/;
 /** Allows dots, because these names are often host names. */

@@ -5,10 +5,9 @@ import { RemotingClient } from '../remoting/mod.ts';
 import { simulated } from '../simulation/mod.ts';
 import { BROKER_AT, brokerConfig, pullHeader, sendHeader } from '../test/fakes/broker-world.ts';
 import { features, optionalFeatures } from './features.ts';
-import type { ListedFeature } from './kernel/hooks.ts';
 import { startBroker } from './main.ts';
 
-function without(removed: readonly ListedFeature[]) {
+function without(removed: typeof features) {
   return { features: features.filter((feature) => !removed.includes(feature)) };
 }
 

@@ -2,34 +2,36 @@
  * All features of a broker. They open in this order, so a feature can use those above it. The kernel
  * calls their hooks in the same order (`kernel/hooks.ts`).
  */
-import { actingMaster } from './features/acting-master/feature.ts';
+
 import { openAdmin } from './admin/feature.ts';
-import { backup } from './features/backup/feature.ts';
-import { openCanary } from './features/canary/feature.ts';
 import { openClients } from './clients/feature.ts';
-import { openDeadLetters } from './features/dead-letters/feature.ts';
-import { openDelays } from './send/delays/feature.ts';
-import { openGroupAddress } from './features/group-address/feature.ts';
-import type { ListedFeature } from './kernel/hooks.ts';
-import { openKeyRotation } from './features/key-rotation/feature.ts';
-import { openTenants } from './features/tenants/feature.ts';
-import { openLite } from './features/lite/feature.ts';
 import { openPop } from './consume/pop/feature.ts';
 import { openPull } from './consume/pull/feature.ts';
 import { openQueues } from './consume/queues/feature.ts';
-import { openReplication } from './replication/feature.ts';
 import { openRetention } from './consume/retention/feature.ts';
-import { openSend } from './send/feature.ts';
-import { openSite } from './features/site/feature.ts';
 import { openStaticTopics } from './consume/static-topics/feature.ts';
-import { openTier } from './features/tier/feature.ts';
-import { openTimers } from './send/timers/feature.ts';
+import { actingMaster } from './features/acting-master/feature.ts';
+import { backup } from './features/backup/feature.ts';
+import { openCanary } from './features/canary/feature.ts';
+import { openDeadLetters } from './features/dead-letters/feature.ts';
+import { openGroupAddress } from './features/group-address/feature.ts';
+import { openKeyRotation } from './features/key-rotation/feature.ts';
+import { openLite } from './features/lite/feature.ts';
+import { openSite } from './features/site/feature.ts';
 import { openTelemetry } from './features/telemetry/feature.ts';
-import { openTransactions } from './send/transactions/feature.ts';
+import { openTenants } from './features/tenants/feature.ts';
+import { openTier } from './features/tier/feature.ts';
+import type { ListedFeature } from './kernel/hooks.ts';
+import type { Kernel } from './kernel/kernel.ts';
+import { openReplication } from './replication/feature.ts';
 import { openUsers } from './security/users/feature.ts';
+import { openDelays } from './send/delays/feature.ts';
+import { openSend } from './send/feature.ts';
+import { openTimers } from './send/timers/feature.ts';
+import { openTransactions } from './send/transactions/feature.ts';
 
 /** What every RocketMQ client and tool expects of a broker. */
-const base: readonly ListedFeature[] = [
+const base: readonly ListedFeature<Kernel>[] = [
   openCanary,
   openRetention,
   openClients,
@@ -58,6 +60,9 @@ export const optionalFeatures = {
   site: openSite,
   actingMaster,
   groupAddress: openGroupAddress,
-} satisfies Record<string, ListedFeature>;
+} satisfies Record<string, ListedFeature<Kernel>>;
 
-export const features: readonly ListedFeature[] = [...base, ...Object.values(optionalFeatures)];
+export const features: readonly ListedFeature<Kernel>[] = [
+  ...base,
+  ...Object.values(optionalFeatures),
+];

@@ -8,11 +8,11 @@ import { endOfTurn, readText, sleep } from '../runtime/mod.ts';
 import { simulated } from '../simulation/mod.ts';
 import { brokerConfig, STORE } from '../test/fakes/broker-world.ts';
 import type { Joining } from './clients/consumers.ts';
+import { openPop } from './consume/pop/feature.ts';
+import type { GroupQueue } from './consume/pop/state.ts';
 import { forgetTopic } from './kernel/deletions.ts';
 import type { Kernel } from './kernel/kernel.ts';
 import { openBroker } from './main.ts';
-import { openPop } from './consume/pop/feature.ts';
-import type { GroupQueue } from './consume/pop/state.ts';
 import { newTopic } from './tables/topics/topic-config.ts';
 
 const COUNT = 600;

@@ -7,23 +7,23 @@ import { secured } from '../remoting/mod.ts';
 import { type Address, formatAddress, type Runtime } from '../runtime/mod.ts';
 import { MessageStore } from '../store/mod.ts';
 import { type BrokerConfig, hasElections } from './config.ts';
+import type { Site } from './features/site/site.ts';
 import { features as allFeatures } from './features.ts';
-import { Features, type ListedFeature } from './kernel/hooks.ts';
-import { type Kernel, openKernel, type StartOptions, storeHostOf } from './kernel/kernel.ts';
+import { Features, type ListedFeature, type StartOptions } from './kernel/hooks.ts';
+import { type Kernel, openKernel, storeHostOf } from './kernel/kernel.ts';
+import { fitLogFiles } from './kernel/log-file-size.ts';
 import { BrokerServer } from './kernel/server.ts';
 import { servicesOf, startServices } from './kernel/services.ts';
 import { followSettings } from './kernel/settings.ts';
-import type { BrokerRole } from './storing/role.ts';
 import type { Replication } from './replication/replication.ts';
 import { readGroupSize } from './replication/state/state-file.ts';
-import type { Site } from './features/site/site.ts';
-import { fitLogFiles } from './kernel/log-file-size.ts';
+import type { BrokerRole } from './storing/role.ts';
 import { storeOptions } from './storing/store-options.ts';
 import { withStoredNames } from './storing/stored-names.ts';
 
 export interface BrokerOptions extends StartOptions {
   /** By default all. */
-  readonly features?: readonly ListedFeature[];
+  readonly features?: readonly ListedFeature<Kernel>[];
 }
 
 export interface Broker extends AsyncDisposable {

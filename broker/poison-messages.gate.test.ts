@@ -7,9 +7,9 @@ import { pullHeader, sendHeader } from '../test/fakes/broker-world.ts';
 import type { ClosedCluster } from '../test/fakes/closed-cluster.ts';
 import { withClosedCluster } from '../test/fakes/closed-cluster.ts';
 import { PLANTED, plantBug } from '../test/fakes/planted-bug.ts';
+import { ProducerChecks } from './send/transactions/producer-check.ts';
 import { SubscriptionGroups } from './tables/groups/subscription-groups.ts';
 import { Topics } from './tables/topics/topics.ts';
-import { ProducerChecks } from './send/transactions/producer-check.ts';
 
 type Requests = typeof brokerRequests;
 

@@ -163,6 +163,12 @@ describe('the check finds', () => {
       'operator/new/a.ts imports operator/kube, which is not below operator/new',
     ],
     [
+      'an optional feature in the base of the broker',
+      'broker/send/feature.ts',
+      "import { openLite } from '../features/lite/feature.ts';",
+      'broker/send/feature.ts imports broker/features, which is not below broker/send',
+    ],
+    [
       'an import upwards inside a part',
       'operator/kube/api/a.ts',
       "import { a } from '../cache/store.ts';",

@@ -9,13 +9,14 @@ const sources = readTree().filter(
 const filesWith = (pattern: RegExp): string[] =>
   sources.flatMap(({ path, text }) => (pattern.test(text) ? path : [])).sort();
 const mains = ROLES.map((role) => `${role}/main.ts`);
+const servers = mains.map((path) => path.replace('broker/main', 'broker/kernel/server'));
 
 test('each role secures its runtime, and opens its servers in one file, with an access check', () => {
   expect(filesWith(/const runtime = secured\(\s*machine,/)).toEqual(mains);
-  expect(filesWith(/RemotingServer\.listen\(/)).toEqual(mains);
+  expect(filesWith(/RemotingServer\.listen\(/)).toEqual(servers);
   expect(
     filesWith(/reads\.after\(brokerAccess\(|access: configuredAccess\(|new ProxyAccess\(/),
-  ).toEqual(mains);
+  ).toEqual(servers);
 });
 
 test('only the group port and the replication port use the network themselves', () => {
@@ -25,5 +26,10 @@ test('only the group port and the replication port use the network themselves', 
   expect(filesWith(/network\.listen\(/)).toEqual([groupPort, 'broker/replication/replicas.ts']);
   expect(filesWith(/network\.dial\(/)).toEqual([groupPort, gate]);
   // Issuers of tokens are called by HTTPS, not with the TLS of the servers.
-  expect(filesWith(/plainOf\(/)).toEqual(['broker/main.ts', gate, 'proxy/main.ts']);
+  expect(filesWith(/plainOf\(/)).toEqual([
+    'broker/features/group-address/feature.ts',
+    'broker/kernel/server.ts',
+    gate,
+    'proxy/main.ts',
+  ]);
 });

@@ -76,10 +76,13 @@ function isFixture(path: string): boolean {
 
 /** Checks the import against the table of each folder that holds both files. */
 function wrongPart(path: string, resolved: string): string[] {
-  return Object.entries(inside).flatMap(([folder, { mayImport: below }]) => {
+  return Object.entries(inside).flatMap(([folder, { isAlsoAllowed, mayImport: below }]) => {
     if (!path.startsWith(`${folder}/`) || !resolved.startsWith(`${folder}/`)) return [];
-    const [part = '', ...deeper] = path.slice(folder.length + 1).split('/');
-    const [other = ''] = resolved.slice(folder.length + 1).split('/');
+    const inner = path.slice(folder.length + 1);
+    const target = resolved.slice(folder.length + 1);
+    if (isAlsoAllowed?.(inner, target) === true) return [];
+    const [part = '', ...deeper] = inner.split('/');
+    const [other = ''] = target.split('/');
     const isPart = Object.hasOwn(below, part);
     // Files that are not parts combine the parts. A folder that is missing in the table is a mistake.
     if (other === part || (!isPart && deeper.length === 0)) return [];

@@ -5,6 +5,8 @@ import { storeParts } from './store-parts.ts';
 interface Layering {
   readonly mayImport: Readonly<Record<string, readonly string[]>>;
   readonly layers: readonly (readonly string[])[];
+  /** Exceptions that go by the names of files. */
+  readonly isAlsoAllowed?: (path: string, target: string) => boolean;
 }
 
 /**

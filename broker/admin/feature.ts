@@ -1,16 +1,16 @@
 /** The requests of administrators and their tools, with the statistics and gauges that they show. */
 import { formatAddress } from '../../runtime/mod.ts';
+import { openPop } from '../consume/pop/feature.ts';
+import { openQueues } from '../consume/queues/feature.ts';
 import { openCanary } from '../features/canary/feature.ts';
 import { canaryStateHandler } from '../features/canary/state-handler.ts';
 import { forgetGroup, forgetTopic, removeQueues } from '../kernel/deletions.ts';
 import type { Feature } from '../kernel/hooks.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { followSettings } from '../kernel/settings.ts';
-import { observeKernel } from './gauges.ts';
-import { openPop } from '../consume/pop/feature.ts';
-import { openQueues } from '../consume/queues/feature.ts';
-import { openTimers } from '../send/timers/feature.ts';
 import { openUsers } from '../security/users/feature.ts';
+import { openTimers } from '../send/timers/feature.ts';
+import { observeKernel } from './gauges.ts';
 import { groupHandlers } from './group-handlers.ts';
 import { listDeletionHandlers } from './list-deletions.ts';
 import { operationHandlers } from './operation-handlers.ts';

@@ -17,9 +17,9 @@ import {
 import { countPaths } from '../clients/client-paths.ts';
 import type { Member } from '../clients/consumers.ts';
 import type { Delivered } from '../clients/delivery-counts.ts';
-import type { Kernel } from '../kernel/kernel.ts';
 import { type Lag, Lags } from '../clients/lag.ts';
 import type { PopService } from '../consume/pop/pop-service.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 
 const STORAGE = { storage_type: 'local', storage_medium: 'disk' } as const;
 

@@ -16,14 +16,14 @@ import { bodyLimits, type brokerRequests, Failure, languageName } from '../../pr
 import type { Handlers } from '../../remoting/mod.ts';
 import { type Clock, formatAddress } from '../../runtime/mod.ts';
 import type { Consumers, Member } from '../clients/consumers.ts';
-import { changeGroup } from '../tables/groups/group-changes.ts';
 import type { Producers } from '../clients/producers.ts';
 import { subscriptionData } from '../clients/subscription.ts';
-import type { SubscriptionGroups } from '../tables/groups/subscription-groups.ts';
 import type { BrokerConfig } from '../config.ts';
 import { type LargeBodies, snapshotOf } from '../tables/files/large-bodies.ts';
 import type { SavedTables } from '../tables/files/metadata.ts';
 import { pageOf } from '../tables/files/pages.ts';
+import { changeGroup } from '../tables/groups/group-changes.ts';
+import type { SubscriptionGroups } from '../tables/groups/subscription-groups.ts';
 import type { ConsumerOffsets } from '../tables/offsets/consumer-offsets.ts';
 import { listedMembers } from './listed-members.ts';
 

@@ -17,9 +17,9 @@ import type { Handlers } from '../../remoting/mod.ts';
 import { NetworkError } from '../../runtime/mod.ts';
 import type { RecordStore } from '../../store/mod.ts';
 import type { Consumers, Member } from '../clients/consumers.ts';
-import type { SubscriptionGroups } from '../tables/groups/subscription-groups.ts';
 import type { BrokerConfig } from '../config.ts';
 import { findMessage, type NamedMessages } from '../storing/named-messages.ts';
+import type { SubscriptionGroups } from '../tables/groups/subscription-groups.ts';
 import type { Topics } from '../tables/topics/topics.ts';
 
 type Names =

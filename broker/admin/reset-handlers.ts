@@ -5,11 +5,11 @@ import { correctionOffsets, type MessageQueue, resetOffsets } from '../../protoc
 import { type brokerRequests, Failure, isLightName } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
 import type { ConsumeQueue, SearchStore } from '../../store/mod.ts';
-import type { SubscriptionGroups } from '../tables/groups/subscription-groups.ts';
 import type { BrokerConfig } from '../config.ts';
-import type { ConsumerOffsets } from '../tables/offsets/consumer-offsets.ts';
 import type { PopService } from '../consume/pop/pop-service.ts';
 import type { GroupQueue } from '../consume/pop/state.ts';
+import type { SubscriptionGroups } from '../tables/groups/subscription-groups.ts';
+import type { ConsumerOffsets } from '../tables/offsets/consumer-offsets.ts';
 import type { Topic } from '../tables/topics/topic.ts';
 import type { Topics } from '../tables/topics/topics.ts';
 

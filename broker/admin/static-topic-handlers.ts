@@ -7,9 +7,9 @@ import { type brokerRequests, Failure } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
 import { type Clock, sleep } from '../../runtime/mod.ts';
 import type { LogStore } from '../../store/mod.ts';
-import type { SavedTables } from '../tables/files/metadata.ts';
 import type { LateMessages } from '../consume/static-topics/late-messages.ts';
 import { acceptMapping } from '../consume/static-topics/mapping-rules.ts';
+import type { SavedTables } from '../tables/files/metadata.ts';
 import { configFor, type TopicParts } from './topic-handlers.ts';
 
 export interface StaticTopicParts

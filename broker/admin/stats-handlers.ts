@@ -11,9 +11,6 @@ import type { Handlers } from '../../remoting/mod.ts';
 import { andThen, awaiting } from '../../runtime/mod.ts';
 import type { ConsumeQueue, SearchStore } from '../../store/mod.ts';
 import { type Consumers, topicsOfMembers } from '../clients/consumers.ts';
-import type { SubscriptionGroups } from '../tables/groups/subscription-groups.ts';
-import type { BrokerConfig } from '../config.ts';
-import type { BodyPart, LargeBodies } from '../tables/files/large-bodies.ts';
 import {
   isSubscribed,
   type Progress,
@@ -21,6 +18,9 @@ import {
   progressIn,
   queuesOf,
 } from '../clients/progress.ts';
+import type { BrokerConfig } from '../config.ts';
+import type { BodyPart, LargeBodies } from '../tables/files/large-bodies.ts';
+import type { SubscriptionGroups } from '../tables/groups/subscription-groups.ts';
 import type { Losses } from '../tables/offsets/losses.ts';
 import { findOwnPart, logicalOffset } from '../tables/topics/logical-queue.ts';
 import type { Topic } from '../tables/topics/topic.ts';

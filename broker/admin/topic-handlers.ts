@@ -21,7 +21,6 @@ import type { SavedTables } from '../tables/files/metadata.ts';
 import { pageOf } from '../tables/files/pages.ts';
 import type { Creator } from '../tables/files/table-limit.ts';
 import type { ConsumerOffsets } from '../tables/offsets/consumer-offsets.ts';
-import type { QueueMappings } from '../tables/topics/queue-mappings.ts';
 import {
   type Attributes,
   changeAttributes,
@@ -30,6 +29,7 @@ import {
 } from '../tables/topics/attributes.ts';
 import { requireNoLightName } from '../tables/topics/light-name.ts';
 import { ownTopics, predefinedTopics } from '../tables/topics/predefined.ts';
+import type { QueueMappings } from '../tables/topics/queue-mappings.ts';
 import type { Topic } from '../tables/topics/topic.ts';
 import type { Topics, WantedTopic } from '../tables/topics/topics.ts';
 

@@ -2,8 +2,8 @@
 
 import type { Delivered, DeliveryCounts } from '../clients/delivery-counts.ts';
 import type { BrokerConfig } from '../config.ts';
-import type { SendCounts } from '../storing/send-counts.ts';
 import type { TimerCounts } from '../send/timers/timer-counts.ts';
+import type { SendCounts } from '../storing/send-counts.ts';
 import type { Topic } from '../tables/topics/topic.ts';
 import type { Topics } from '../tables/topics/topics.ts';
 import type { Total } from './statistics.ts';

@@ -6,8 +6,8 @@ import {
   topicConfigTable,
 } from '../../protocol/bodies/mod.ts';
 import { Turns } from '../../test/fakes/turns.ts';
-import { SubscriptionGroups } from '../tables/groups/subscription-groups.ts';
 import { LargeBodies } from '../tables/files/large-bodies.ts';
+import { SubscriptionGroups } from '../tables/groups/subscription-groups.ts';
 import { ConsumerOffsets } from '../tables/offsets/consumer-offsets.ts';
 import { QueueMappings } from '../tables/topics/queue-mappings.ts';
 import type { StoredTopics } from '../tables/topics/topic.ts';

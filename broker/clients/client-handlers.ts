@@ -25,17 +25,17 @@ import {
 } from '../../remoting/mod.ts';
 import { type Clock, endOfTurn, type Timer } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
-import { requireExpression } from './filters/required-expression.ts';
+import type { QueueLocks } from '../tables/groups/queue-locks.ts';
+import type { SubscriptionGroups } from '../tables/groups/subscription-groups.ts';
 import { newTopic } from '../tables/topics/topic-config.ts';
 import type { Topics } from '../tables/topics/topics.ts';
 import { connectionsOfClient } from './client-paths.ts';
 import type { Consumers, Member } from './consumers.ts';
+import { requireExpression } from './filters/required-expression.ts';
 import { joiningOf, requireFewTags } from './heartbeat.ts';
 import type { MemberMemory } from './member-memory.ts';
 import type { Producers } from './producers.ts';
-import type { QueueLocks } from '../tables/groups/queue-locks.ts';
 import { isTagType } from './subscription.ts';
-import type { SubscriptionGroups } from '../tables/groups/subscription-groups.ts';
 
 export interface ClientParts {
   readonly clock: Clock;

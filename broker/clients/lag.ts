@@ -13,10 +13,10 @@
 import { isRetryTopic, isSystemGroup, isSystemTopic } from '../../protocol/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import type { ConsumeQueue, SearchStore } from '../../store/mod.ts';
-import { type Consumers, topicsOfMembers } from './consumers.ts';
 import type { SubscriptionGroups } from '../tables/groups/subscription-groups.ts';
 import type { Topic } from '../tables/topics/topic.ts';
 import type { Topics } from '../tables/topics/topics.ts';
+import { type Consumers, topicsOfMembers } from './consumers.ts';
 import { isSubscribed, type ProgressParts, progressIn } from './progress.ts';
 
 const WITHOUT_MEMBERS_MAX = 20_000;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Clock } from '../../runtime/mod.ts';
-import { HeldMemory } from './held-memory.ts';
 import type { FilterKind } from './filters/filter-turns.ts';
+import { HeldMemory } from './held-memory.ts';
 import { HeldPull, LongPolling, type PolledQueue, TURN_PULLS_MAX } from './long-polling.ts';
 
 class Pull extends HeldPull {

@@ -5,8 +5,8 @@
  * filters takes several turns.
  */
 import { assert } from '../../runtime/mod.ts';
-import { HeldRequest, HeldRequests, type HoldingParts } from './held-requests.ts';
 import { type FilterKind, FilterTurns } from './filters/filter-turns.ts';
+import { HeldRequest, HeldRequests, type HoldingParts } from './held-requests.ts';
 
 /** Deadlines are rounded up to a multiple of this, so that many pulls share a timer and a turn. */
 const DEADLINE_STEP_MS = 100;

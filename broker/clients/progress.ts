@@ -2,8 +2,8 @@
 
 import { popRetryTopic, popRetryTopicV1 } from '../../protocol/mod.ts';
 import type { ConsumeQueue } from '../../store/mod.ts';
-import type { Topic } from '../tables/topics/topic.ts';
 import type { ConsumerOffsets } from '../tables/offsets/consumer-offsets.ts';
+import type { Topic } from '../tables/topics/topic.ts';
 
 export interface Progress {
   readonly queue: ConsumeQueue;

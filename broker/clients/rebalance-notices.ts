@@ -12,8 +12,8 @@
 import { clientRequests } from '../../protocol/mod.ts';
 import type { Clock, Timer } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
-import type { ConsumerGroup } from './consumers.ts';
 import type { SubscriptionGroups } from '../tables/groups/subscription-groups.ts';
+import type { ConsumerGroup } from './consumers.ts';
 
 const DELAY_MS = 20;
 /** How many entries of member lists the notices of one group may cause in a millisecond. */

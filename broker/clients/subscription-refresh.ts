@@ -12,10 +12,10 @@ import { consumerRunningInfo } from '../../protocol/bodies/mod.ts';
 import { type Command, clientRequests, responseCodes } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
 import { type Clock, NetworkError } from '../../runtime/mod.ts';
+import type { SubscriptionGroups } from '../tables/groups/subscription-groups.ts';
 import type { Consumers } from './consumers.ts';
 import { findClientId, joiningOfProperties, subscriptionsOf } from './heartbeat.ts';
 import type { MemberMemory } from './member-memory.ts';
-import type { SubscriptionGroups } from '../tables/groups/subscription-groups.ts';
 
 /** Timeout of the request to a consumer, and the pause after a request that added nothing. */
 const ASK_MS = 3000;

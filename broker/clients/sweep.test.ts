@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import type { ServerConnection } from '../../remoting/mod.ts';
 import { Turns } from '../../test/fakes/turns.ts';
+import { QueueLocks } from '../tables/groups/queue-locks.ts';
 import { type ClientParts, watchClients } from './client-handlers.ts';
 import { Consumers, type Joining } from './consumers.ts';
 import { MemberMemory } from './member-memory.ts';
 import { Producers } from './producers.ts';
-import { QueueLocks } from '../tables/groups/queue-locks.ts';
 
 const queuesOf = (count: number) =>
   Array.from({ length: count }, (_, queueId) => ({ topic: 'orders', brokerName: 'a', queueId }));

@@ -2,9 +2,26 @@
 
 import { Failure, isSystemTopic, popRetryTopic, popRetryTopicV1 } from '../../protocol/mod.ts';
 import { changeState } from '../../runtime/mod.ts';
+import type { MessageStore } from '../../store/mod.ts';
+import type { DeliveryCounts } from '../clients/delivery-counts.ts';
+import type { Waiting } from '../clients/readers/waiting.ts';
+import type { BrokerConfig } from '../config.ts';
+import type { BrokerMeter } from '../metrics.ts';
+import type { MetadataJournal } from '../storing/journal/journal.ts';
 import { forgetSizes } from '../storing/message-sizes.ts';
 import type { Topic } from '../tables/topics/topic.ts';
-import type { Kernel } from './kernel.ts';
+import type { Features } from './hooks.ts';
+import type { KernelTables } from './tables.ts';
+
+interface Kernel extends KernelTables {
+  readonly config: BrokerConfig;
+  readonly store: MessageStore;
+  readonly metrics: BrokerMeter;
+  readonly features: Pick<Features<unknown>, 'all'>;
+  readonly journal: MetadataJournal;
+  readonly delivered: DeliveryCounts;
+  readonly waiting: Waiting;
+}
 
 /** Call it after the topic has left the table of topics. */
 export function forgetTopic(kernel: Kernel, topic: Topic): void {

@@ -7,19 +7,45 @@ import type {
   FastHandler,
   Handlers,
   RemotingServer,
+  Request,
   ServerConnection,
 } from '../../remoting/mod.ts';
 import { assert, type Runtime } from '../../runtime/mod.ts';
 import type { ClientConnection } from '../clients/held-requests.ts';
-import type { BrokerConfig } from '../config.ts';
 import type { OtherLags } from '../clients/lag.ts';
+import type { BrokerConfig } from '../config.ts';
 import type { RegistrationParts } from '../replication/registration/registration.ts';
 import type { Archive } from '../storing/archive.ts';
 import type { Topic } from '../tables/topics/topic.ts';
-import type { Kernel, StartOptions } from './kernel.ts';
-import type { Step } from './pipeline.ts';
-import type { Service, Stage } from './services.ts';
 
+/** A feature adds its own members to this interface. */
+export interface StartOptions {
+  /** The broker's properties file. Settings that are changed by request are written to it. */
+  readonly configFile?: string | undefined;
+  /** The keys of arguments and variables that override the file. */
+  readonly overridden?: ReadonlySet<string> | undefined;
+  /** Names of the options that were set explicitly. If absent, all options count as set. */
+  readonly given?: ReadonlySet<string>;
+  readonly labels?: Readonly<Record<string, string>>;
+  /** The version of Gantry, for tools. */
+  readonly version?: string;
+}
+
+export interface Service {
+  start?(): void;
+  stop?(): void | Promise<void>;
+}
+
+/** `services.ts` says when each stage starts and stops. */
+export type Stage = 'ports' | 'files' | 'background' | 'redirected' | 'lastAnswers' | 'serving';
+
+export type AnyRequest = Omit<
+  Request<typeof brokerRequests, keyof typeof brokerRequests>,
+  'header'
+>;
+export type AnyHandler = (request: AnyRequest) => unknown;
+/** Returns `next` itself if the row does not ask for this step. */
+export type Step = (handling: Handling, next: AnyHandler) => AnyHandler;
 export type AllHandlers = Handlers<typeof brokerRequests>;
 export type BrokerHandlers = Partial<AllHandlers>;
 
@@ -90,28 +116,32 @@ export interface Sharing<Parts> extends Feature {
   readonly shared: Parts;
 }
 
-export type OpenFeature<F extends Feature = Feature> = (kernel: Kernel) => F | Promise<F>;
+export type OpenFeature<Kernel, F = Feature> = (kernel: Kernel) => F | Promise<F>;
 
 /** A feature that has work to do before the store is opened. It may change `config`. */
-export interface EarlyFeature<F extends Feature = Feature> {
-  prepare(machine: Runtime, config: BrokerConfig, options: StartOptions): Promise<OpenFeature<F>>;
+export interface EarlyFeature<Kernel, F = Feature> {
+  prepare(
+    machine: Runtime,
+    config: BrokerConfig,
+    options: StartOptions,
+  ): Promise<OpenFeature<Kernel, F>>;
 }
 
-export type ListedFeature<F extends Feature = Feature> = OpenFeature<F> | EarlyFeature<F>;
+export type ListedFeature<Kernel, F = Feature> = OpenFeature<Kernel, F> | EarlyFeature<Kernel, F>;
 
 type Answer = 'archive' | 'otherLags' | 'listSubscribers' | 'routeFields';
 
 /** The features of one broker. Ask for hooks when you need them, because features open one by one. */
-export class Features {
-  readonly #openers = new Map<ListedFeature, OpenFeature>();
-  readonly #opened = new Map<ListedFeature, Feature>();
+export class Features<Kernel> {
+  readonly #openers = new Map<ListedFeature<Kernel>, OpenFeature<Kernel>>();
+  readonly #opened = new Map<ListedFeature<Kernel>, Feature>();
   readonly #hooks = new Map<string, unknown[]>();
 
-  static async prepare(
-    list: readonly ListedFeature[],
-    ...start: Parameters<EarlyFeature['prepare']>
-  ): Promise<Features> {
-    const features = new Features();
+  static async prepare<Kernel>(
+    list: readonly ListedFeature<Kernel>[],
+    ...start: Parameters<EarlyFeature<Kernel>['prepare']>
+  ): Promise<Features<Kernel>> {
+    const features = new Features<Kernel>();
     for (const listed of list) {
       features.#openers.set(listed, 'prepare' in listed ? await listed.prepare(...start) : listed);
     }
@@ -131,11 +161,11 @@ export class Features {
   }
 
   /** What an earlier feature shares. Undefined if the broker runs without it. */
-  find<Parts>(listed: ListedFeature<Sharing<Parts>>): Parts | undefined {
+  find<Parts>(listed: ListedFeature<Kernel, Sharing<Parts>>): Parts | undefined {
     return this.#openers.has(listed) ? this.require(listed) : undefined;
   }
 
-  require<Parts>(listed: ListedFeature<Sharing<Parts>>): Parts {
+  require<Parts>(listed: ListedFeature<Kernel, Sharing<Parts>>): Parts {
     const feature = this.#opened.get(listed);
     assert(feature !== undefined, 'a feature that stands earlier in the list');
     return (feature as Sharing<Parts>).shared;

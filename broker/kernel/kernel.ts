@@ -5,63 +5,64 @@
 
 import { MetricsRegistry, meter, parseLabels, showInternalErrors } from '../../metrics/mod.ts';
 import { type Host, METADATA_JOURNAL_TOPIC, parseIp } from '../../protocol/mod.ts';
-import { bufferBytesMaxOf, type NoteRefusal, refusalsOf } from '../../remoting/mod.ts';
+import {
+  bufferBytesMaxOf,
+  type NoteRefusal,
+  refusalsOf,
+  type ServerParts,
+} from '../../remoting/mod.ts';
 import { type Address, type FairShares, formatAddress, type Runtime } from '../../runtime/mod.ts';
 import type { LogStore, MessageStore, RecordStore } from '../../store/mod.ts';
 import { type Source, SpanExport } from '../../telemetry/mod.ts';
 import { Consumers } from '../clients/consumers.ts';
 import { DeliveryCounts } from '../clients/delivery-counts.ts';
 import { HeldMemory } from '../clients/held-memory.ts';
-import { Producers } from '../clients/producers.ts';
-import { RebalanceNotices } from '../clients/rebalance-notices.ts';
+import { LongPolling } from '../clients/long-polling.ts';
+import { LostOffsets } from '../clients/lost-offsets/lost-offsets.ts';
 import { NameServerList } from '../clients/peers/name-server-list.ts';
 import { OtherBrokers } from '../clients/peers/other-brokers.ts';
+import { Producers } from '../clients/producers.ts';
+import { DistantReaders } from '../clients/readers/distant-readers.ts';
+import { GroupsElsewhere } from '../clients/readers/groups-elsewhere.ts';
+import { Pullers } from '../clients/readers/pullers.ts';
+import { Waiting } from '../clients/readers/waiting.ts';
+import { RebalanceNotices } from '../clients/rebalance-notices.ts';
 import type { BrokerConfig } from '../config.ts';
-import { repairCompacted } from '../replication/compacted-repair.ts';
-import { recordSource } from '../replication/record-source.ts';
-import { MetadataJournal } from '../storing/journal/journal.ts';
-import { LogTables } from '../storing/journal/log-tables.ts';
 import { chargeOwners, createShares } from '../features/tenants/shares.ts';
-import { LargeBodies } from '../tables/files/large-bodies.ts';
 import { type BrokerMeter, brokerMetrics } from '../metrics.ts';
-import { sizesOf } from '../storing/message-sizes.ts';
-import { timeSends } from './request-times.ts';
-import { LostOffsets } from '../clients/lost-offsets/lost-offsets.ts';
-import { LongPolling } from '../clients/long-polling.ts';
 import { Registration } from '../replication/registration/registration.ts';
+import { repairCompacted } from '../replication/repair/compacted-repair.ts';
+import { recordSource } from '../replication/repair/record-source.ts';
+import { logAccessOf } from '../security/users/log-access.ts';
+import { Owners } from '../security/users/owners.ts';
 import { Admission } from '../storing/admission.ts';
 import type { FindArchive } from '../storing/archive.ts';
 import { TakenEscapes } from '../storing/escapes.ts';
 import { Intake } from '../storing/intake.ts';
+import { MetadataJournal } from '../storing/journal/journal.ts';
+import { LogTables } from '../storing/journal/log-tables.ts';
+import { sizesOf } from '../storing/message-sizes.ts';
+import { MessageSpans } from '../storing/message-spans.ts';
 import { NamedMessages } from '../storing/named-messages.ts';
 import { SendAnswer } from '../storing/send-answer.ts';
 import { SendCounts } from '../storing/send-counts.ts';
 import { SendPath } from '../storing/send-path.ts';
 import { findMessage } from '../storing/store-message.ts';
-import { MessageSpans } from '../storing/message-spans.ts';
-import { logAccessOf } from '../security/users/log-access.ts';
-import { Owners } from '../security/users/owners.ts';
-import { DistantReaders } from '../clients/readers/distant-readers.ts';
-import { GroupsElsewhere } from '../clients/readers/groups-elsewhere.ts';
-import { Pullers } from '../clients/readers/pullers.ts';
-import { Waiting } from '../clients/readers/waiting.ts';
+import { LargeBodies } from '../tables/files/large-bodies.ts';
 import { dropTopic } from './deletions.ts';
-import type { Features } from './hooks.ts';
+import type { AllHandlers, Features, StartOptions } from './hooks.ts';
 import { openGroup, type ReplicaGroup } from './replica-group.ts';
-import type { BrokerServer } from './server.ts';
+import { timeSends } from './request-times.ts';
 import { type KernelTables, openTables } from './tables.ts';
 
-/** A feature adds its own members to this interface. */
-export interface StartOptions {
-  /** The broker's properties file. Settings that are changed by request are written to it. */
-  readonly configFile?: string | undefined;
-  /** The keys of arguments and variables that override the file. */
-  readonly overridden?: ReadonlySet<string> | undefined;
-  /** Names of the options that were set explicitly. If absent, all options count as set. */
-  readonly given?: ReadonlySet<string>;
-  readonly labels?: Readonly<Record<string, string>>;
-  /** The version of Gantry, for tools. */
-  readonly version?: string;
+/** See `server.ts`. */
+interface Server {
+  readonly schedule: () => void;
+  readonly access: ServerParts['access'];
+  readonly handlers: AllHandlers;
+  readonly address: Address;
+  listen(kernel: Kernel): Promise<void>;
+  close(): Promise<void>;
 }
 
 /** The process, and the store. */
@@ -74,11 +75,11 @@ export interface Base extends Pick<Runtime, 'clock' | 'internalErrors' | 'log' |
   readonly config: BrokerConfig;
   readonly options: StartOptions;
   readonly store: MessageStore;
-  readonly features: Features;
+  readonly features: Features<Kernel>;
   readonly registry: MetricsRegistry;
   readonly metrics: BrokerMeter;
   readonly noteRefusal: NoteRefusal;
-  readonly server: BrokerServer;
+  readonly server: Server;
   /** Asks the server to run the end-of-turn work in this turn. */
   readonly schedule: () => void;
   readonly address: Address;

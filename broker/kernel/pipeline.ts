@@ -10,25 +10,19 @@ import {
   brokerRequests,
   EXACT_NAME_FIELD,
   Failure,
-  type Handling,
   JAVA,
   NO_BODY,
   parseOffsetMessageId,
   versionName,
 } from '../../protocol/mod.ts';
-import type { FastHandler, Request } from '../../remoting/mod.ts';
+import type { FastHandler } from '../../remoting/mod.ts';
 import { andThen, assert } from '../../runtime/mod.ts';
 import { requirePrimarySite } from '../storing/role.ts';
-import type { AllHandlers, BrokerHandlers } from './hooks.ts';
+import type { AllHandlers, AnyHandler, AnyRequest, BrokerHandlers, Step } from './hooks.ts';
 import type { Kernel } from './kernel.ts';
 import { safeAnswers } from './safe-answers.ts';
 
 type Table = typeof brokerRequests;
-export type AnyRequest = Omit<Request<Table, keyof Table>, 'header'>;
-export type AnyHandler = (request: AnyRequest) => unknown;
-/** Returns `next` itself if the row does not ask for this step. */
-export type Step = (handling: Handling, next: AnyHandler) => AnyHandler;
-
 type Served = Map<keyof Table, AnyHandler>;
 
 export function handlersOf(kernel: Kernel): BrokerHandlers {

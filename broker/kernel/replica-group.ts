@@ -1,13 +1,13 @@
 /** The only place that chooses who decides the broker's role: its settings, controllers or Raft. */
 import type { BrokerConfig } from '../config.ts';
-import { DledgerElections } from '../replication/dledger/elections.ts';
-import { ControllerElections } from '../replication/controllers/elections.ts';
-import { BrokerRole } from '../storing/role.ts';
+import type { Site } from '../features/site/site.ts';
 import { ConfiguredRoles } from '../replication/configured-roles.ts';
+import { ControllerElections } from '../replication/controllers/elections.ts';
+import { DledgerElections } from '../replication/dledger/elections.ts';
 import type { Elections } from '../replication/elections.ts';
 import { LOG_KINDS } from '../replication/log-kinds.ts';
 import { Replication, type ReplicationParts } from '../replication/replication.ts';
-import type { Site } from '../features/site/site.ts';
+import { BrokerRole } from '../storing/role.ts';
 
 /** How long `role.isNew` stays true. It exceeds `FORMER_MS`, when clients leave a former master. */
 const NEW_ROLE_MS = 300;

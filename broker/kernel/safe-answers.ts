@@ -1,8 +1,8 @@
 /** The step for requests that change tables: when they are refused, and what their answers wait for. */
 import { Failure, type Handling } from '../../protocol/mod.ts';
 import { type Clock, sleep } from '../../runtime/mod.ts';
+import type { Step } from './hooks.ts';
 import type { Kernel } from './kernel.ts';
-import type { Step } from './pipeline.ts';
 
 /** How long to wait for replicas that have just started. The operator times out after 2 s. */
 const JOIN_MS = 1500;

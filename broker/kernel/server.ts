@@ -15,12 +15,12 @@ import {
 } from '../../remoting/mod.ts';
 import { type Address, assert } from '../../runtime/mod.ts';
 import { withAccounts } from '../features/tenants/shares.ts';
-import { timeOthers } from './request-times.ts';
 import { AuditedReads } from '../security/users/audited-reads.ts';
 import { brokerAccess } from '../security/users/broker-access.ts';
 import type { AllHandlers } from './hooks.ts';
 import type { Kernel } from './kernel.ts';
 import { fastHandlersOf, handlersOf } from './pipeline.ts';
+import { timeOthers } from './request-times.ts';
 
 /** The fast port is `listenPort` minus this. That port serves no pulls, so sends are not delayed. */
 export const FAST_PORT_BELOW = 2;

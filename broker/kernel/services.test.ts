@@ -3,8 +3,9 @@ import { simulated } from '../../simulation/mod.ts';
 import { brokerConfig } from '../../test/fakes/broker-world.ts';
 import { features } from '../features.ts';
 import { startBroker } from '../main.ts';
-import type { OpenFeature } from './hooks.ts';
-import { type Service, type Stage, startServices } from './services.ts';
+import type { OpenFeature, Service, Stage } from './hooks.ts';
+import type { Kernel } from './kernel.ts';
+import { startServices } from './services.ts';
 
 function recorder() {
   const events: string[] = [];
@@ -56,7 +57,7 @@ test('each stage stops while the parts that it needs still run', () =>
       'lastAnswers',
       'serving',
     ];
-    const openSpy: OpenFeature = (kernel) => {
+    const openSpy: OpenFeature<Kernel> = (kernel) => {
       for (const name of ['admission', 'registration', 'intake', 'journal', 'metadata'] as const) {
         watch(name, kernel[name], 'stop');
       }

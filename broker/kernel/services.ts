@@ -8,14 +8,8 @@
  */
 import { Failure } from '../../protocol/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
+import type { Service, Stage } from './hooks.ts';
 import type { Kernel } from './kernel.ts';
-
-export interface Service {
-  start?(): void;
-  stop?(): void | Promise<void>;
-}
-
-export type Stage = 'ports' | 'files' | 'background' | 'redirected' | 'lastAnswers' | 'serving';
 
 const ANSWERS_WAIT_MS = 1000;
 const ANSWERS_POLL_MS = 2;

@@ -10,37 +10,48 @@ import {
   topicQueueMappingTable,
 } from '../../protocol/bodies/mod.ts';
 import { isSystemGroup } from '../../protocol/mod.ts';
-import { QueueLocks } from '../tables/groups/queue-locks.ts';
-import { SubscriptionGroups } from '../tables/groups/subscription-groups.ts';
-import { hasElections } from '../config.ts';
-import { Tables, topicsTable } from '../storing/journal/tables.ts';
-import { KeyFile } from '../security/keys/key-file.ts';
-import { PasswordKeys } from '../security/keys/password-keys.ts';
+import type { NoteRefusal } from '../../remoting/mod.ts';
+import type { Runtime } from '../../runtime/mod.ts';
+import type { MessageStore } from '../../store/mod.ts';
+import { type BrokerConfig, hasElections } from '../config.ts';
 import { Accounts } from '../features/tenants/accounts.ts';
 import { DiskShares } from '../features/tenants/disk-shares.ts';
 import { TenantRates } from '../features/tenants/rates.ts';
 import { SendLimits } from '../features/tenants/send-limits.ts';
 import { shareLimit } from '../features/tenants/shared-tables.ts';
 import { TableLimits } from '../features/tenants/table-limits.ts';
-import { HeapGuard } from '../tables/files/heap-guard.ts';
-import { groupLines, topicLines } from '../tables/files/line-formats.ts';
-import { Metadata } from '../tables/files/metadata.ts';
-import { withJavaNumbers } from '../tables/files/metadata-file.ts';
-import { queueLimit, tableLimit } from '../tables/files/table-limit.ts';
-import { ConsumerOffsets } from '../tables/offsets/consumer-offsets.ts';
-import { OffsetLimit } from '../tables/offsets/offset-limit.ts';
-import { RetryOwners } from '../tables/offsets/retry-owners.ts';
-import { Losses } from '../tables/offsets/losses.ts';
-import { QueueMappings } from '../tables/topics/queue-mappings.ts';
-import { predefinedTopics } from '../tables/topics/predefined.ts';
-import { restoreTopics } from '../tables/topics/restore-topics.ts';
-import { Topics } from '../tables/topics/topics.ts';
+import { KeyFile } from '../security/keys/key-file.ts';
+import { PasswordKeys } from '../security/keys/password-keys.ts';
 import { warnOfJavaUsers } from '../security/users/java-users.ts';
 import { RateQuotas } from '../security/users/rate-quotas.ts';
 import { StoredPasswords } from '../security/users/stored-passwords.ts';
 import { Users } from '../security/users/users.ts';
 import { usersDeclaration } from '../security/users/users-declaration.ts';
-import type { Base } from './kernel.ts';
+import { Tables, topicsTable } from '../storing/journal/tables.ts';
+import { HeapGuard } from '../tables/files/heap-guard.ts';
+import { groupLines, topicLines } from '../tables/files/line-formats.ts';
+import { Metadata } from '../tables/files/metadata.ts';
+import { withJavaNumbers } from '../tables/files/metadata-file.ts';
+import { queueLimit, tableLimit } from '../tables/files/table-limit.ts';
+import { QueueLocks } from '../tables/groups/queue-locks.ts';
+import { SubscriptionGroups } from '../tables/groups/subscription-groups.ts';
+import { ConsumerOffsets } from '../tables/offsets/consumer-offsets.ts';
+import { Losses } from '../tables/offsets/losses.ts';
+import { OffsetLimit } from '../tables/offsets/offset-limit.ts';
+import { RetryOwners } from '../tables/offsets/retry-owners.ts';
+import { predefinedTopics } from '../tables/topics/predefined.ts';
+import { QueueMappings } from '../tables/topics/queue-mappings.ts';
+import { restoreTopics } from '../tables/topics/restore-topics.ts';
+import { Topics } from '../tables/topics/topics.ts';
+
+interface Base extends Pick<Runtime, 'clock' | 'log'> {
+  readonly runtime: Runtime;
+  readonly memoryBytes: number;
+  readonly config: BrokerConfig;
+  readonly store: MessageStore;
+  readonly noteRefusal: NoteRefusal;
+  readonly schedule: () => void;
+}
 
 export type KernelTables = Readonly<ReturnType<typeof openTables>>;
 

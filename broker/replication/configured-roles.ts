@@ -6,9 +6,9 @@
  */
 import { Failure } from '../../protocol/mod.ts';
 import { type Address, parseAddress } from '../../runtime/mod.ts';
-import type { MasterAddresses } from './registration/registration.ts';
 import type { Elections } from './elections.ts';
 import type { Quorum } from './quorum.ts';
+import type { MasterAddresses } from './registration/registration.ts';
 import type { Replication } from './replication.ts';
 
 const SAVE_MS = 1000;

@@ -1,8 +1,8 @@
 /** The inputs (events and facts) and outputs (effects) of the state machine in `core.ts`. */
 import type { RemotingClient } from '../../remoting/mod.ts';
 import type { Address, Connection, ConnectionEvents } from '../../runtime/mod.ts';
-import type { FetchCompacted } from './compacted-copy.ts';
 import type { Quorum, Reports } from './quorum.ts';
+import type { FetchCompacted } from './repair/compacted-copy.ts';
 
 /** A master's address for clients and, if already known, the address of its replication port. */
 export interface Master {

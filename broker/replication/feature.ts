@@ -2,8 +2,8 @@
 
 import type { Feature } from '../kernel/hooks.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { memberHandlers } from './registration/member-handlers.ts';
 import { openUsers } from '../security/users/feature.ts';
+import { memberHandlers } from './registration/member-handlers.ts';
 import { observeReplication } from './replication-gauges.ts';
 import { copyHandlers, roleHandlers } from './replication-handlers.ts';
 

@@ -17,7 +17,6 @@ import {
   sleep,
   type Timer,
 } from '../../runtime/mod.ts';
-import { copyCompacted } from './compacted-copy.ts';
 import type { Master, SitePath } from './core-events.ts';
 import type { LogHistory } from './epochs.ts';
 import { type LinkParts, PULSE_MS } from './link.ts';
@@ -32,12 +31,13 @@ import {
   type Prepared,
 } from './log-fit.ts';
 import { MasterLink } from './master-link.ts';
-import { TABLE_BYTES_MAX } from './master-tables.ts';
 import { askForFacts, withoutAnswer } from './members.ts';
-import { MetadataCopy } from './metadata-copy.ts';
 import { isOtherLog } from './other-log.ts';
 import { describeLog, findTimeAt } from './own-log.ts';
+import { TABLE_BYTES_MAX } from './polling/master-tables.ts';
+import { MetadataCopy } from './polling/metadata-copy.ts';
 import { refuse } from './protocols.ts';
+import { copyCompacted } from './repair/compacted-copy.ts';
 import { replicaDialer } from './replica-gate.ts';
 import type { ReplicaState } from './state/replica-state.ts';
 

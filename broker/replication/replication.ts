@@ -5,10 +5,10 @@
 import { Failure, responseCodes } from '../../protocol/mod.ts';
 import { RemotingClient, withinGroup } from '../../remoting/mod.ts';
 import { type Address, assert, type Facts } from '../../runtime/mod.ts';
-import type { BrokerRole } from '../storing/role.ts';
 import type { LogLoss } from '../clients/lost-offsets/loss-watch.ts';
 import type { Admission } from '../storing/admission.ts';
 import type { SendTimeout } from '../storing/intake.ts';
+import type { BrokerRole } from '../storing/role.ts';
 import { restoreTopics } from '../tables/topics/restore-topics.ts';
 import type { Topics } from '../tables/topics/topics.ts';
 import { ReplicaCore } from './core.ts';

@@ -11,16 +11,16 @@ import {
   SYS_FLAG,
   TIME_PROPERTIES,
 } from '../../protocol/mod.ts';
-import type { DelayTopic, Destination, Target } from './delays/delay-topic.ts';
-import { type RoutingParts, routeToLightQueues } from './light-routing.ts';
 import { delayLevelOf } from '../storing/delay-levels.ts';
-import type { TimedDestination, TimerTopic } from './timers/timer-topic.ts';
 import type { Topic } from '../tables/topics/topic.ts';
 import type { Topics } from '../tables/topics/topics.ts';
-import { isHalf, routeHalf } from './transactions/half-topic.ts';
-import type { SentBody, Transactions } from './transactions/transactions.ts';
+import type { DelayTopic, Destination, Target } from './delays/delay-topic.ts';
+import { type RoutingParts, routeToLightQueues } from './light-routing.ts';
 import { routeByPriority } from './priority.ts';
 import { requireNoBatch, STRIPPED } from './reserved-properties.ts';
+import type { TimedDestination, TimerTopic } from './timers/timer-topic.ts';
+import { isHalf, routeHalf } from './transactions/half-topic.ts';
+import type { SentBody, Transactions } from './transactions/transactions.ts';
 
 export interface DestinationParts extends RoutingParts {
   readonly topics: Topics;

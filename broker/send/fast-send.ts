@@ -25,20 +25,20 @@ import {
 import type { FastHandler, ServerConnection } from '../../remoting/mod.ts';
 import type { Append, RetentionStore } from '../../store/mod.ts';
 import type { Producers } from '../clients/producers.ts';
-import type { Destination } from './delays/delay-topic.ts';
-import type { Duplicates } from './idempotence/duplicates.ts';
 import type { SendLimits } from '../features/tenants/send-limits.ts';
+import { type RateQuotas, sentBytes } from '../security/users/rate-quotas.ts';
 import type { Admission } from '../storing/admission.ts';
 import type { Intake } from '../storing/intake.ts';
 import type { SendAnswer } from '../storing/send-answer.ts';
-import type { TimedDestination } from './timers/timer-topic.ts';
 import type { Topic } from '../tables/topics/topic.ts';
-import { isHalf } from './transactions/half-topic.ts';
-import { type RateQuotas, sentBytes } from '../security/users/rate-quotas.ts';
 import type { AddedProperties } from './added-properties.ts';
 import type { BornHosts } from './born-hosts.ts';
+import type { Destination } from './delays/delay-topic.ts';
 import { type DestinationParts, destinationOf, recallHandleOf } from './destination.ts';
+import type { Duplicates } from './idempotence/duplicates.ts';
 import { featureProperties } from './reserved-properties.ts';
+import type { TimedDestination } from './timers/timer-topic.ts';
+import { isHalf } from './transactions/half-topic.ts';
 import { UNIQUE_KEY_BYTES, type UniqueKeys } from './unique-keys.ts';
 
 const letter = (name: string): number => name.charCodeAt(0);

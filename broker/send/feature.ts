@@ -1,19 +1,19 @@
 /** Sends, replies, recalls, and the messages that consumers send back. */
 import { formatAddress } from '../../runtime/mod.ts';
-import { openDelays } from './delays/feature.ts';
-import { Duplicates } from './idempotence/duplicates.ts';
 import type { Feature } from '../kernel/hooks.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { sendBackHandlers } from './retries/send-back.ts';
-import { openTimers } from './timers/feature.ts';
-import { openTransactions } from './transactions/feature.ts';
 import { AddedProperties } from './added-properties.ts';
 import { BornHosts } from './born-hosts.ts';
+import { openDelays } from './delays/feature.ts';
 import { fastBatch } from './fast-batch.ts';
 import { fastSend } from './fast-send.ts';
+import { Duplicates } from './idempotence/duplicates.ts';
 import { recallHandlers } from './recall.ts';
 import { replyHandlers } from './reply.ts';
+import { sendBackHandlers } from './retries/send-back.ts';
 import { sendHandlers } from './send.ts';
+import { openTimers } from './timers/feature.ts';
+import { openTransactions } from './transactions/feature.ts';
 import { UniqueKeys } from './unique-keys.ts';
 
 export function openSend(kernel: Kernel): Feature {

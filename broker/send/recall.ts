@@ -21,8 +21,8 @@ import {
 import { type Handlers, NO_ANSWER, type Request } from '../../remoting/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import type { RetentionStore, SearchStore } from '../../store/mod.ts';
-import type { BrokerRole } from '../storing/role.ts';
 import { requirePutOk } from '../storing/append-failures.ts';
+import type { BrokerRole } from '../storing/role.ts';
 import { fillAppend, findMessage } from '../storing/store-message.ts';
 import { addedPropertiesOf, type SlowSendParts } from './send-request.ts';
 

@@ -14,8 +14,8 @@ import {
 import type { Handlers, Request } from '../../remoting/mod.ts';
 import { type Clock, DiskError, formatAddress, NetworkError } from '../../runtime/mod.ts';
 import type { Producers } from '../clients/producers.ts';
-import type { Topic } from '../tables/topics/topic.ts';
 import { sentBytes } from '../security/users/rate-quotas.ts';
+import type { Topic } from '../tables/topics/topic.ts';
 import { STRIPPED, withoutProperty } from './reserved-properties.ts';
 import { requireTopic } from './send.ts';
 import { fillRequest, type SlowSendParts, takeUniqueKey } from './send-request.ts';

@@ -24,14 +24,13 @@ import {
   queueOffset,
   STAGED_BYTES_MAX,
 } from '../../store/mod.ts';
-import { answerDuplicate } from './idempotence/duplicate-answer.ts';
-import { asksForLightQueues } from './light-routing.ts';
-import { delayLevelOf } from '../storing/delay-levels.ts';
 import { requireSent } from '../storing/append-failures.ts';
+import { delayLevelOf } from '../storing/delay-levels.ts';
 import { RECORD_BYTES_MAX } from '../storing/store-message.ts';
-import { timeRequest } from './timers/timed-message.ts';
 import type { Topic } from '../tables/topics/topic.ts';
 import type { SendParts } from './fast-send.ts';
+import { answerDuplicate } from './idempotence/duplicate-answer.ts';
+import { asksForLightQueues } from './light-routing.ts';
 import { requireKey } from './required-key.ts';
 import {
   featureProperties,
@@ -50,6 +49,7 @@ import {
 import { reportedOffset, type SendTarget } from './send-target.ts';
 import { sendWholeBatch } from './send-whole-batch.ts';
 import { requirePropertyRoom } from './sent-properties.ts';
+import { timeRequest } from './timers/timed-message.ts';
 
 const VALUE_END = 2;
 

@@ -10,8 +10,8 @@ import {
   WHOLE_BATCH,
 } from '../../protocol/mod.ts';
 import { BATCH_MESSAGES_MAX } from '../../store/mod.ts';
-import { answerDuplicate } from './idempotence/duplicate-answer.ts';
 import { requireSent } from '../storing/append-failures.ts';
+import { answerDuplicate } from './idempotence/duplicate-answer.ts';
 import { fillRequest, type SignedSend, type SlowSendParts, takeUniqueKey } from './send-request.ts';
 import { reportedOffset, type SendTarget } from './send-target.ts';
 

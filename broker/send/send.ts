@@ -24,26 +24,24 @@ import {
 } from '../../protocol/mod.ts';
 import { type Answer, type Handlers, NO_ANSWER } from '../../remoting/mod.ts';
 import { DiskError, formatAddress } from '../../runtime/mod.ts';
+import { sentBytes } from '../security/users/rate-quotas.ts';
+import { FAQ, requireSent } from '../storing/append-failures.ts';
+import { requirePrimarySite } from '../storing/role.ts';
+import { createForGroup, createForSend } from '../tables/topics/auto-create.ts';
+import { requireNoLightName } from '../tables/topics/light-name.ts';
+import type { Topic } from '../tables/topics/topic.ts';
 import type { Destination, Target } from './delays/delay-topic.ts';
+import { destinationOf, recallHandleOf } from './destination.ts';
 import { answerDuplicate } from './idempotence/duplicate-answer.ts';
 import { requireNoForeignRepeat } from './idempotence/foreign-repeats.ts';
-import { requirePrimarySite } from '../storing/role.ts';
+import { requireKey } from './required-key.ts';
+import { requireNoBatch, STRIPPED } from './reserved-properties.ts';
 import {
   countDeadLetter,
   deadLettersOf,
   requireGroup,
   retriesMax,
 } from './retries/dead-letters.ts';
-import { FAQ, requireSent } from '../storing/append-failures.ts';
-import type { TimedDestination } from './timers/timer-topic.ts';
-import { createForGroup, createForSend } from '../tables/topics/auto-create.ts';
-import { requireNoLightName } from '../tables/topics/light-name.ts';
-import type { Topic } from '../tables/topics/topic.ts';
-import { isHalf } from './transactions/half-topic.ts';
-import { sentBytes } from '../security/users/rate-quotas.ts';
-import { destinationOf, recallHandleOf } from './destination.ts';
-import { requireKey } from './required-key.ts';
-import { requireNoBatch, STRIPPED } from './reserved-properties.ts';
 import { sendBatch } from './send-batch.ts';
 import {
   fillRequest,
@@ -55,6 +53,8 @@ import {
 } from './send-request.ts';
 import { logicalTarget, reportedOffset, type SendTarget } from './send-target.ts';
 import { fitHandedBack, requirePropertyRoom } from './sent-properties.ts';
+import type { TimedDestination } from './timers/timer-topic.ts';
+import { isHalf } from './transactions/half-topic.ts';
 
 type Table = typeof brokerRequests;
 

@@ -19,7 +19,6 @@ import {
   STAGED_BYTES_MAX,
 } from '../../store/mod.ts';
 import type { Topic } from '../tables/topics/topic.ts';
-import type { MessageSpans } from './message-spans.ts';
 import {
   Acknowledgements,
   type OnAnswered,
@@ -27,6 +26,7 @@ import {
   type SpecialAnswer,
   type Stored,
 } from './acknowledgements.ts';
+import type { MessageSpans } from './message-spans.ts';
 import { KEY_BYTES_MAX, type SendAnswer } from './send-answer.ts';
 import type { SendCounts } from './send-counts.ts';
 import { SendTimes } from './send-times.ts';

@@ -6,8 +6,8 @@ import type { Host } from '../../protocol/mod.ts';
 import type { Disk } from '../../runtime/mod.ts';
 import { defaultStoreOptions, findMismatches, type StoreOptions } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
-import { delayLevelsOf } from './delay-levels.ts';
 import { peersOf } from '../replication/dledger/options.ts';
+import { delayLevelsOf } from './delay-levels.ts';
 import { inSyncMinOf } from './implied-copies.ts';
 import { logFoldersOf } from './options.ts';
 

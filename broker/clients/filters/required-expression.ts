@@ -1,5 +1,10 @@
 /** Parses the filter expression of a consumer, and refuses an expression that the broker cannot use. */
-import { type Evaluate, Failure, FilterSyntaxError, readExpression } from '../../../protocol/mod.ts';
+import {
+  type Evaluate,
+  Failure,
+  FilterSyntaxError,
+  readExpression,
+} from '../../../protocol/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
 
 const SHOWN_CHARACTERS_MAX = 500;

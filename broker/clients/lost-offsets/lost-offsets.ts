@@ -26,12 +26,12 @@ import {
 import type { ServerConnection } from '../../../remoting/mod.ts';
 import { type Clock, type Log, SampledWarning, type Timer } from '../../../runtime/mod.ts';
 import type { QueueStore } from '../../../store/mod.ts';
-import type { Consumers } from '../consumers.ts';
 import { type RetentionOptions, usualRetentionHours } from '../../features/tier/options.ts';
 import type { FindArchive } from '../../storing/archive.ts';
-import type { Topics } from '../../tables/topics/topics.ts';
 import type { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';
 import type { GroupQueue, Queue } from '../../tables/offsets/group-queue.ts';
+import type { Topics } from '../../tables/topics/topics.ts';
+import type { Consumers } from '../consumers.ts';
 import { lossAfter, type Takeover } from './loss-watch.ts';
 import { QueueEnds } from './queue-ends.ts';
 import { type Lookups, type PullAnswer, ReaderChecks, type SetBack } from './reader-checks.ts';

@@ -1,8 +1,8 @@
 /** The end of each queue at the time when the log's end was lost. Lower offsets are still valid. */
 import { firstFrom, type QueueStore, searchQueue } from '../../../store/mod.ts';
 import type { ArchivedEnds } from '../../storing/archive.ts';
-import type { Topics } from '../../tables/topics/topics.ts';
 import type { Queue } from '../../tables/offsets/group-queue.ts';
+import type { Topics } from '../../tables/topics/topics.ts';
 
 interface QueueEndsParts {
   readonly tiered: ArchivedEnds | undefined;

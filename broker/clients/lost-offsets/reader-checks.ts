@@ -14,10 +14,15 @@ import { brokerRequests } from '../../../protocol/mod.ts';
 import type { ServerConnection } from '../../../remoting/mod.ts';
 import type { Clock, SampledWarning } from '../../../runtime/mod.ts';
 import type { LogStore } from '../../../store/mod.ts';
+import type { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';
+import {
+  type GroupQueue,
+  keyOf,
+  type Queue,
+  queueKeyOf,
+} from '../../tables/offsets/group-queue.ts';
 import type { Consumers } from '../consumers.ts';
 import { ByConnection } from './by-connection.ts';
-import type { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';
-import { type GroupQueue, keyOf, type Queue, queueKeyOf } from '../../tables/offsets/group-queue.ts';
 import { positionAfter, repeatSetBack, safeStartOf } from './positions.ts';
 import type { QueueEnds } from './queue-ends.ts';
 import { Readers } from './readers.ts';

@@ -14,9 +14,9 @@ import {
   type Slices,
 } from '../../../runtime/mod.ts';
 import { type ConsumeQueue, firstFrom } from '../../../store/mod.ts';
-import type { Topics } from '../../tables/topics/topics.ts';
 import type { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';
 import { type GroupQueue, keyOf } from '../../tables/offsets/group-queue.ts';
+import type { Topics } from '../../tables/topics/topics.ts';
 
 /** Small, because checking a queue may open a file. */
 const QUEUES_PER_SLICE = 16;

@@ -12,8 +12,8 @@
 import { isSystemGroup } from '../../../protocol/mod.ts';
 import type { ServerConnection } from '../../../remoting/mod.ts';
 import type { Clock } from '../../../runtime/mod.ts';
-import { type Consumers, topicsOfMembers } from '../consumers.ts';
 import type { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';
+import { type Consumers, topicsOfMembers } from '../consumers.ts';
 
 const AWAY_MS = 600_000;
 /** A position that no longer counts is kept this long, to tell its reader from a new one. */

@@ -12,11 +12,11 @@
 import { groupsOfRetries, isRetryTopic, isSystemGroup } from '../../../protocol/mod.ts';
 import type { Clock } from '../../../runtime/mod.ts';
 import type { ConsumeQueue } from '../../../store/mod.ts';
-import { type ConsumerGroup, type Consumers, topicsOfMembers } from '../consumers.ts';
 import type { SubscriptionGroups } from '../../tables/groups/subscription-groups.ts';
 import type { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';
-import type { PopProgressPort } from '../progress.ts';
 import type { Topic } from '../../tables/topics/topic.ts';
+import { type ConsumerGroup, type Consumers, topicsOfMembers } from '../consumers.ts';
+import type { PopProgressPort } from '../progress.ts';
 import type { DistantReaders } from './distant-readers.ts';
 import type { Pullers } from './pullers.ts';
 

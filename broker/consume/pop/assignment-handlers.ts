@@ -18,10 +18,10 @@ import {
   PERMISSION,
 } from '../../../protocol/mod.ts';
 import type { Handlers } from '../../../remoting/mod.ts';
-import type { RequestModes } from './request-modes.ts';
 import type { OtherBrokers } from '../../clients/peers/other-brokers.ts';
 import type { SavedTables } from '../../tables/files/metadata.ts';
 import type { PopParts } from './parts.ts';
+import type { RequestModes } from './request-modes.ts';
 
 type Names = 'QUERY_ASSIGNMENT' | 'SET_MESSAGE_REQUEST_MODE' | 'GET_ALL_MESSAGE_REQUEST_MODE';
 

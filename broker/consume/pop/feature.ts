@@ -1,19 +1,19 @@
 /** POP: the broker hands out single messages, and repeats those that nobody acknowledges. */
 import { orderInfoTable, requestModeTable } from '../../../protocol/bodies/mod.ts';
 import { openCanary } from '../../features/canary/feature.ts';
-import { RequestModes } from './request-modes.ts';
 import type { Sharing } from '../../kernel/hooks.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
+import { openTimers } from '../../send/timers/feature.ts';
 import { modeLines } from '../../tables/files/line-formats.ts';
 import { withJavaNumbers } from '../../tables/files/metadata-file.ts';
 import { FirstOffsets } from '../queues/first-offsets.ts';
-import { openTimers } from '../../send/timers/feature.ts';
 import { ackHandlers } from './ack-handlers.ts';
 import { assignmentHandlers } from './assignment-handlers.ts';
 import { OrderTable } from './order-table.ts';
 import { observePop } from './pop-gauges.ts';
 import { popHandlers } from './pop-handlers.ts';
 import { PopService } from './pop-service.ts';
+import { RequestModes } from './request-modes.ts';
 
 interface Shared {
   readonly pop: PopService;

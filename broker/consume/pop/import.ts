@@ -14,9 +14,9 @@ import {
 } from '../../../protocol/mod.ts';
 import { type Slices, visitInSlices } from '../../../runtime/mod.ts';
 import { QueueEntries } from '../../../store/mod.ts';
+import type { WaitingMessages } from '../../send/timers/timers.ts';
 import { decodeOwn } from '../../storing/journal/own-records.ts';
 import { MessageReader } from '../../storing/message-reader.ts';
-import type { WaitingMessages } from '../../send/timers/timers.ts';
 import { isJournalExported } from './journal.ts';
 import { bitsOf, POP_MESSAGES_MAX } from './message-bits.ts';
 import { unackedOf } from './order-lock.ts';

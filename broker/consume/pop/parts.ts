@@ -3,24 +3,24 @@
 import type { Host } from '../../../protocol/mod.ts';
 import { type Clock, type InternalErrors, type Log, type Random } from '../../../runtime/mod.ts';
 import type { ConsumeQueue, DeliveryStore, QueueStore } from '../../../store/mod.ts';
-import type { Canaries } from '../../features/canary/canaries.ts';
 import type { DeliveryCounts } from '../../clients/delivery-counts.ts';
 import type { HeldMemory } from '../../clients/held-memory.ts';
-import type { SubscriptionGroups } from '../../tables/groups/subscription-groups.ts';
 import type { BrokerConfig } from '../../config.ts';
-import type { LogTables } from '../../storing/journal/log-tables.ts';
+import type { Canaries } from '../../features/canary/canaries.ts';
 import type { DiskShares } from '../../features/tenants/disk-shares.ts';
 import type { BrokerMeter } from '../../metrics.ts';
-import type { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';
-import type { OffsetLimit } from '../../tables/offsets/offset-limit.ts';
-import type { Admission } from '../../storing/admission.ts';
-import type { Intake } from '../../storing/intake.ts';
+import type { RateQuotas } from '../../security/users/rate-quotas.ts';
 import type { TimerCounts } from '../../send/timers/timer-counts.ts';
 import type { Timers } from '../../send/timers/timers.ts';
-import type { Topics } from '../../tables/topics/topics.ts';
-import type { RateQuotas } from '../../security/users/rate-quotas.ts';
-import type { OrderTable } from './order-table.ts';
+import type { Admission } from '../../storing/admission.ts';
+import type { Intake } from '../../storing/intake.ts';
+import type { LogTables } from '../../storing/journal/log-tables.ts';
+import type { SubscriptionGroups } from '../../tables/groups/subscription-groups.ts';
+import type { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';
+import type { OffsetLimit } from '../../tables/offsets/offset-limit.ts';
 import type { RetryOwners } from '../../tables/offsets/retry-owners.ts';
+import type { Topics } from '../../tables/topics/topics.ts';
+import type { OrderTable } from './order-table.ts';
 
 export interface PopParts {
   readonly clock: Clock;

@@ -7,9 +7,9 @@ import { realTopicOf } from '../../../protocol/mod.ts';
 import type { ServerConnection } from '../../../remoting/mod.ts';
 import type { Timer } from '../../../runtime/mod.ts';
 import { SlicedJob, type Slices, visitInSlices } from '../../../runtime/mod.ts';
+import { type FilterKind, FilterTurns } from '../../clients/filters/filter-turns.ts';
 import { FILTER_BYTES_PER_CHARACTER } from '../../clients/held-memory.ts';
 import { HeldRequest, HeldRequests } from '../../clients/held-requests.ts';
-import { type FilterKind, FilterTurns } from '../../clients/filters/filter-turns.ts';
 import type { PopParts } from './parts.ts';
 import { READERS_PER_SLICE } from './state.ts';
 

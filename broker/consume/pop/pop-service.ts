@@ -13,10 +13,10 @@ import {
   visitInSlices,
 } from '../../../runtime/mod.ts';
 import type { ConsumeQueue, StoredTopic } from '../../../store/mod.ts';
-import type { Answers, LogTable, Written } from '../../storing/journal/log-tables.ts';
-import type { TableReader } from '../../storing/journal/table-reader.ts';
 import type { PoppedProgress } from '../../clients/progress.ts';
 import { requirePutOk } from '../../storing/append-failures.ts';
+import type { Answers, LogTable, Written } from '../../storing/journal/log-tables.ts';
+import type { TableReader } from '../../storing/journal/table-reader.ts';
 import { findLastRecord, hasSoundEnd } from './journal.ts';
 import { offsetsOf } from './order-lock.ts';
 import type { PopParts } from './parts.ts';

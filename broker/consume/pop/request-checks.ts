@@ -2,9 +2,9 @@
 import { waitMsMaxOf } from '../../../access/mod.ts';
 import { Failure, PERMISSION, realTopicOf } from '../../../protocol/mod.ts';
 import { type QueueQuery, TOPIC_BYTES_MAX } from '../../../store/mod.ts';
-import { filterOf, isTagType, tagSubscription } from '../../clients/subscription.ts';
 import { recordFilter } from '../../clients/filters/record-filter.ts';
 import { requireExpression } from '../../clients/filters/required-expression.ts';
+import { filterOf, isTagType, tagSubscription } from '../../clients/subscription.ts';
 import { FAQ } from '../../storing/append-failures.ts';
 import type { Topic } from '../../tables/topics/topic.ts';
 import type { PopParts } from './parts.ts';

@@ -4,11 +4,11 @@
  */
 import type { ReviveNote } from '../../../protocol/bodies/mod.ts';
 import { formatProperties, PROPERTY, reviveTopic } from '../../../protocol/mod.ts';
-import { ownRecord } from '../../storing/journal/own-records.ts';
-import { storeMessage } from '../../storing/store-message.ts';
 import { timerTopic } from '../../send/timers/delivery.ts';
 import { setRollTime } from '../../send/timers/rolling.ts';
 import { outOf } from '../../send/timers/timed-message.ts';
+import { ownRecord } from '../../storing/journal/own-records.ts';
+import { storeMessage } from '../../storing/store-message.ts';
 import { offsetsIn } from './message-bits.ts';
 import type { PopParts } from './parts.ts';
 import { type Checkpoint, visibleMsOf } from './state.ts';

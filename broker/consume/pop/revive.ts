@@ -21,7 +21,12 @@ import {
   type LoadingReader,
 } from '../../../store/mod.ts';
 import { MessageReader } from '../../storing/message-reader.ts';
-import { COPIES_PER_TURN, copiesOfTurn, copyOf, storeMessage } from '../../storing/store-message.ts';
+import {
+  COPIES_PER_TURN,
+  copiesOfTurn,
+  copyOf,
+  storeMessage,
+} from '../../storing/store-message.ts';
 import type { Topic } from '../../tables/topics/topic.ts';
 import { newTopic } from '../../tables/topics/topic-config.ts';
 import type { PopParts } from './parts.ts';

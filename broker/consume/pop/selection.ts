@@ -10,9 +10,9 @@
 import { groupAttribute, type VersionAhead } from '../../../protocol/bodies/mod.ts';
 import { PROPERTY, realTopicOf } from '../../../protocol/mod.ts';
 import { type ConsumeQueue, LOADING, QueueQuery, QueueRead } from '../../../store/mod.ts';
+import { recordFilter } from '../../clients/filters/record-filter.ts';
 import { ASSIGN_AGAIN_MS, type Assignment } from '../../features/canary/canaries.ts';
 import { PoppedVersions } from '../../features/canary/popped-versions.ts';
-import { recordFilter } from '../../clients/filters/record-filter.ts';
 import type { Topic } from '../../tables/topics/topic.ts';
 import { offsetsIn } from './message-bits.ts';
 import { isSameAttempt, lockedUntilMs } from './order-lock.ts';

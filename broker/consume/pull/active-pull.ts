@@ -7,11 +7,11 @@
 import { Failure, MASTER_ID, responseCodes } from '../../../protocol/mod.ts';
 import { answer, refusalOf, type ServerConnection } from '../../../remoting/mod.ts';
 import { type ConsumeQueue, QueueQuery, QueueRead, queueOffset } from '../../../store/mod.ts';
-import { filterOf } from '../../clients/subscription.ts';
 import type { FilterKind } from '../../clients/filters/filter-turns.ts';
 import { type RecordFilter, recordFilter } from '../../clients/filters/record-filter.ts';
-import type { GroupQueue } from '../../tables/offsets/group-queue.ts';
 import { HeldPull } from '../../clients/long-polling.ts';
+import { filterOf } from '../../clients/subscription.ts';
+import type { GroupQueue } from '../../tables/offsets/group-queue.ts';
 import {
   codeOf,
   type Outcome,

@@ -3,8 +3,8 @@ import { parseProperties } from '../../../config/mod.ts';
 import { coldReadInfo } from '../../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure } from '../../../protocol/mod.ts';
 import type { Handlers } from '../../../remoting/mod.ts';
-import type { SubscriptionGroups } from '../../tables/groups/subscription-groups.ts';
 import type { BrokerConfig } from '../../config.ts';
+import type { SubscriptionGroups } from '../../tables/groups/subscription-groups.ts';
 import type { ColdReads } from './cold-reads.ts';
 
 type Names =

@@ -1,13 +1,13 @@
 /** Pulls, and the requests that find single messages. */
 
 import { requestSeries } from '../../../remoting/mod.ts';
-import { openCanary } from '../../features/canary/feature.ts';
 import { openClients } from '../../clients/feature.ts';
 import { SubscriptionRefresh } from '../../clients/subscription-refresh.ts';
+import { openCanary } from '../../features/canary/feature.ts';
 import type { Feature } from '../../kernel/hooks.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
-import type { BrokerMeter } from '../../metrics.ts';
 import { remembered } from '../../kernel/request-times.ts';
+import type { BrokerMeter } from '../../metrics.ts';
 import { coldReadHandlers } from './cold-read-handlers.ts';
 import { ColdReads } from './cold-reads.ts';
 import { fastPull } from './fast-pull.ts';

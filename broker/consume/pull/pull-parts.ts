@@ -2,17 +2,17 @@
 import type { ServerConnection } from '../../../remoting/mod.ts';
 import type { Clock } from '../../../runtime/mod.ts';
 import type { DeliveryStore } from '../../../store/mod.ts';
-import type { CanaryPull } from '../../features/canary/canary-pulls.ts';
 import type { DeliveryCounts } from '../../clients/delivery-counts.ts';
 import type { HeldMemory } from '../../clients/held-memory.ts';
+import type { LongPolling } from '../../clients/long-polling.ts';
+import type { LostOffsets } from '../../clients/lost-offsets/lost-offsets.ts';
+import type { Pullers } from '../../clients/readers/pullers.ts';
 import type { BrokerConfig } from '../../config.ts';
+import type { CanaryPull } from '../../features/canary/canary-pulls.ts';
+import type { RateQuotas } from '../../security/users/rate-quotas.ts';
 import type { BrokerRole } from '../../storing/role.ts';
 import type { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';
-import type { LostOffsets } from '../../clients/lost-offsets/lost-offsets.ts';
-import type { RateQuotas } from '../../security/users/rate-quotas.ts';
-import type { Pullers } from '../../clients/readers/pullers.ts';
 import type { ColdReads } from './cold-reads.ts';
-import type { LongPolling } from '../../clients/long-polling.ts';
 import type { Asked, Outcome } from './pull-answer.ts';
 import type { ZoneReads } from './zone-reads.ts';
 

@@ -6,18 +6,18 @@ import type { SubscriptionGroupConfig } from '../../../protocol/bodies/mod.ts';
 import type { Evaluate } from '../../../protocol/mod.ts';
 import { Failure, type Int64, PERMISSION } from '../../../protocol/mod.ts';
 import { type Address, formatAddress } from '../../../runtime/mod.ts';
-import type { CanaryPulls } from '../../features/canary/canary-pulls.ts';
 import type { Consumers } from '../../clients/consumers.ts';
+import { requireExpression } from '../../clients/filters/required-expression.ts';
 import {
   isTagType,
   propertySubscription,
   type Subscription,
   tagSubscription,
 } from '../../clients/subscription.ts';
-import type { SubscriptionGroups } from '../../tables/groups/subscription-groups.ts';
 import type { BrokerConfig } from '../../config.ts';
-import { requireExpression } from '../../clients/filters/required-expression.ts';
+import type { CanaryPulls } from '../../features/canary/canary-pulls.ts';
 import { type BrokerRole, requirePrimarySite } from '../../storing/role.ts';
+import type { SubscriptionGroups } from '../../tables/groups/subscription-groups.ts';
 import type { Topic } from '../../tables/topics/topic.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
 import { areSlavesReadable } from './zone-reads.ts';

@@ -1,10 +1,10 @@
 /** Types and the deadline rule that all handlers of pulls share. */
 import { waitMsMaxOf } from '../../../access/mod.ts';
 import { PULL_FLAG } from '../../../protocol/mod.ts';
-import type { CanaryPulls } from '../../features/canary/canary-pulls.ts';
-import type { SubscriptionRefresh } from '../../clients/subscription-refresh.ts';
 import type { OtherBrokers } from '../../clients/peers/other-brokers.ts';
+import type { SubscriptionRefresh } from '../../clients/subscription-refresh.ts';
 import type { BrokerConfig } from '../../config.ts';
+import type { CanaryPulls } from '../../features/canary/canary-pulls.ts';
 import type { OffsetLimit } from '../../tables/offsets/offset-limit.ts';
 import type { KnownTerms } from './known-terms.ts';
 import type { PullParts } from './pull-parts.ts';

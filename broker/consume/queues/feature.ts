@@ -2,10 +2,10 @@
 import { openCanary } from '../../features/canary/feature.ts';
 import type { Sharing } from '../../kernel/hooks.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
-import { offsetHandlers } from './offset-handlers.ts';
 import { openPop } from '../pop/feature.ts';
 import { findTombstoneReaders } from '../retention/tombstones.ts';
 import { logicalOffsetHandlers } from '../static-topics/offset-handlers.ts';
+import { offsetHandlers } from './offset-handlers.ts';
 import { QueueRemovals } from './queue-removals.ts';
 
 interface Shared {

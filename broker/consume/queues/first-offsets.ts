@@ -10,10 +10,10 @@
 import { Failure, GROUP_LENGTH_MAX, isRetryTopic } from '../../../protocol/mod.ts';
 import { andThen, type Clock } from '../../../runtime/mod.ts';
 import type { ConsumeQueue, SearchStore } from '../../../store/mod.ts';
-import type { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';
 import { queuesOf } from '../../clients/progress.ts';
-import type { Topic } from '../../tables/topics/topic.ts';
 import type { GroupsElsewhere } from '../../clients/readers/groups-elsewhere.ts';
+import type { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';
+import type { Topic } from '../../tables/topics/topic.ts';
 
 export interface FirstOffsetsParts {
   readonly clock: Clock;

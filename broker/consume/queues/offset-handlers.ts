@@ -8,13 +8,13 @@ import {
 import type { Handlers, ServerConnection } from '../../../remoting/mod.ts';
 import { andThen } from '../../../runtime/mod.ts';
 import type { ConsumeQueue, SearchStore } from '../../../store/mod.ts';
+import { answerToCommit, type LostOffsets } from '../../clients/lost-offsets/lost-offsets.ts';
+import { isYoung } from '../../clients/progress.ts';
 import type { SubscriptionGroups } from '../../tables/groups/subscription-groups.ts';
-import type { Topics } from '../../tables/topics/topics.ts';
 import type { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';
 import type { GroupQueue } from '../../tables/offsets/group-queue.ts';
-import { answerToCommit, type LostOffsets } from '../../clients/lost-offsets/lost-offsets.ts';
 import type { OffsetLimit } from '../../tables/offsets/offset-limit.ts';
-import { isYoung } from '../../clients/progress.ts';
+import type { Topics } from '../../tables/topics/topics.ts';
 
 export interface OffsetParts {
   readonly role: { leavesToMaster(queue: ConsumeQueue, offset: number): boolean };

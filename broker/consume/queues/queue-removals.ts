@@ -11,9 +11,9 @@ import type { TopicConfig } from '../../../protocol/bodies/mod.ts';
 import type { Clock, InternalErrors, Log, Timer } from '../../../runtime/mod.ts';
 import type { ConsumeQueue, QueueStore } from '../../../store/mod.ts';
 import { type PopProgressPort, queuesOf } from '../../clients/progress.ts';
+import type { Waiting } from '../../clients/readers/waiting.ts';
 import type { Topic } from '../../tables/topics/topic.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
-import type { Waiting } from '../../clients/readers/waiting.ts';
 
 export interface QueueRemovalsParts {
   readonly clock: Clock;

@@ -4,11 +4,11 @@
  */
 import { isDeadLetterTopic, isRetryTopic, isSystemTopic } from '../../../protocol/mod.ts';
 import { type ConsumeQueue, firstFrom, type QueueStore } from '../../../store/mod.ts';
-import type { SubscriptionGroups } from '../../tables/groups/subscription-groups.ts';
 import { queuesOf } from '../../clients/progress.ts';
+import type { Waiting } from '../../clients/readers/waiting.ts';
+import type { SubscriptionGroups } from '../../tables/groups/subscription-groups.ts';
 import type { Topic } from '../../tables/topics/topic.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
-import type { Waiting } from '../../clients/readers/waiting.ts';
 
 /** A part of the log, from `start` up to `end`. */
 export interface LogRange {

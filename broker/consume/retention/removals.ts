@@ -11,12 +11,12 @@
 import type { RemovalsEntry } from '../../../protocol/bodies/mod.ts';
 import type { Clock } from '../../../runtime/mod.ts';
 import type { QueueStore, RemovalProposal, RetentionStore } from '../../../store/mod.ts';
-import type { BrokerRole } from '../../storing/role.ts';
-import { Changes } from '../../tables/files/recent-changes.ts';
 import { requireExpected } from '../../replication/members.ts';
 import type { Replication } from '../../replication/replication.ts';
-import { checkDiskAsLogGrows } from './disk-checks.ts';
+import type { BrokerRole } from '../../storing/role.ts';
+import { Changes } from '../../tables/files/recent-changes.ts';
 import type { Losses } from '../../tables/offsets/losses.ts';
+import { checkDiskAsLogGrows } from './disk-checks.ts';
 import type { Review } from './review.ts';
 import type { Verdict } from './rule.ts';
 

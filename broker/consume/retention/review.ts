@@ -14,6 +14,7 @@ import {
 import { type Consumers, topicsOfMembers } from '../../clients/consumers.ts';
 import type { BrokerConfig } from '../../config.ts';
 import { isTiering } from '../../features/tier/options.ts';
+import type { Losses } from '../../tables/offsets/losses.ts';
 import type { Topic } from '../../tables/topics/topic.ts';
 import {
   type Backlog,
@@ -26,7 +27,6 @@ import {
 import { DiskTrend } from './disk-trend.ts';
 import { LaggingGroups } from './lagging-groups.ts';
 import { addUp, type LightBacklogParts, LightBacklogs } from './light-backlogs.ts';
-import type { Losses } from '../../tables/offsets/losses.ts';
 import {
   findBlocker,
   findWaiting,

@@ -11,8 +11,8 @@
  */
 import type { RemovalCause } from '../../../protocol/bodies/mod.ts';
 import type { Blocker, OldestFile, RemovalProposal } from '../../../store/mod.ts';
-import type { Backlog, LogRange } from './backlogs.ts';
 import type { Loss } from '../../tables/offsets/losses.ts';
+import type { Backlog, LogRange } from './backlogs.ts';
 
 export interface Situation {
   readonly proposal: RemovalProposal;

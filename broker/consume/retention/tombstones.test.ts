@@ -3,7 +3,13 @@ import { expect, test } from 'vitest';
 import { REMOVED_UNREAD_KEY } from '../../../protocol/bodies/mod.ts';
 import { popClientOf } from '../../../test/fakes/pop-world.ts';
 import { SmallDisk } from '../../../test/fakes/small-disk.ts';
-import { COMPACTING, put, readKeys, rollLog, setTopic } from '../../../test/stores/compacted-world.ts';
+import {
+  COMPACTING,
+  put,
+  readKeys,
+  rollLog,
+  setTopic,
+} from '../../../test/stores/compacted-world.ts';
 
 /** `behind` has read the values of two keys, `halfway` also one of their tombstones, `ahead` both. */
 function withTombstones(body: (it: SmallDisk) => Promise<void>): Promise<void> {

@@ -5,8 +5,8 @@
  */
 import type { ConsumeQueue, TombstoneReaders } from '../../../store/mod.ts';
 import type { PopProgressPort } from '../../clients/progress.ts';
-import type { BacklogParts } from './backlogs.ts';
 import type { Losses } from '../../tables/offsets/losses.ts';
+import type { BacklogParts } from './backlogs.ts';
 
 interface TombstoneParts extends Pick<BacklogParts, 'topics' | 'waiting'> {
   readonly pop: PopProgressPort;

@@ -30,11 +30,11 @@ import {
 } from '../../../runtime/mod.ts';
 import type { ConsumeQueue, QueueStore } from '../../../store/mod.ts';
 import type { OtherBrokers } from '../../clients/peers/other-brokers.ts';
-import type { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';
 import { findMessage } from '../../storing/store-message.ts';
-import type { Topics } from '../../tables/topics/topics.ts';
+import type { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';
 import { newestPart, type QueuePart } from '../../tables/topics/logical-queue.ts';
 import type { QueueMappings } from '../../tables/topics/queue-mappings.ts';
+import type { Topics } from '../../tables/topics/topics.ts';
 
 export interface LateMessagesParts {
   readonly clock: Clock;

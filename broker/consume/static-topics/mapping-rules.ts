@@ -7,7 +7,12 @@
  */
 import type { TopicQueueMappingDetail } from '../../../protocol/bodies/mod.ts';
 import { Failure } from '../../../protocol/mod.ts';
-import { hasOffsets, type LogicalQueue, logicalOffset, type QueuePart } from '../../tables/topics/logical-queue.ts';
+import {
+  hasOffsets,
+  type LogicalQueue,
+  logicalOffset,
+  type QueuePart,
+} from '../../tables/topics/logical-queue.ts';
 
 /**
  * Returns the mapping to use: `next`, plus the queues that only `known` has. `force` accepts any

@@ -4,14 +4,6 @@
  */
 import { type brokerRequests, Failure } from '../../../protocol/mod.ts';
 import type { Answer, Handler, Request } from '../../../remoting/mod.ts';
-import type { Topics } from '../../tables/topics/topics.ts';
-import {
-  committedOffset,
-  maxOffset,
-  minOffset,
-  offsetFrom,
-  offsetUntil,
-} from './logical-offsets.ts';
 import {
   type LogicalQueue,
   newestPart,
@@ -20,6 +12,14 @@ import {
   physicalOffset,
   requireLedQueue,
 } from '../../tables/topics/logical-queue.ts';
+import type { Topics } from '../../tables/topics/topics.ts';
+import {
+  committedOffset,
+  maxOffset,
+  minOffset,
+  offsetFrom,
+  offsetUntil,
+} from './logical-offsets.ts';
 import {
   handlerOf,
   type OffsetHandlers,

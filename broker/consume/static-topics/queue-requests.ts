@@ -13,8 +13,8 @@ import { type Handler, type Handlers, NO_ANSWER, type Request } from '../../../r
 import { assert } from '../../../runtime/mod.ts';
 import type { OtherBrokers } from '../../clients/peers/other-brokers.ts';
 import type { BrokerConfig } from '../../config.ts';
-import type { PhysicalQueues } from './logical-offsets.ts';
 import type { QueuePart } from '../../tables/topics/logical-queue.ts';
+import type { PhysicalQueues } from './logical-offsets.ts';
 
 type Table = typeof brokerRequests;
 export type OffsetName =

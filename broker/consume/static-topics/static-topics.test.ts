@@ -8,7 +8,12 @@ import {
   topicQueueMappingTable,
   topicRouteData,
 } from '../../../protocol/bodies/mod.ts';
-import { decodeRecords, nameServerRequests, PULL_FLAG, responseCodes } from '../../../protocol/mod.ts';
+import {
+  decodeRecords,
+  nameServerRequests,
+  PULL_FLAG,
+  responseCodes,
+} from '../../../protocol/mod.ts';
 import { RemotingClient } from '../../../remoting/mod.ts';
 import { readText } from '../../../runtime/mod.ts';
 import { SMALL_FILES } from '../../../simulation/clusters/servers.ts';

@@ -3,10 +3,10 @@ import { slaveProgress } from '../../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure } from '../../../protocol/mod.ts';
 import type { Handlers } from '../../../remoting/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
-import type { BrokerRole } from '../../storing/role.ts';
 import type { ConfiguredRoles } from '../../replication/configured-roles.ts';
 import type { Replication } from '../../replication/replication.ts';
 import { requireOwnGroup } from '../../replication/replication-handlers.ts';
+import type { BrokerRole } from '../../storing/role.ts';
 import type { MasterSide } from './master-side.ts';
 import type { SlaveSide } from './slave-side.ts';
 

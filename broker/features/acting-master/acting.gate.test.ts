@@ -1,7 +1,13 @@
 import { expect, test } from 'vitest';
 import { lockAnswer, topicRouteData } from '../../../protocol/bodies/mod.ts';
 import { nameServerRequests, PERMISSION, responseCodes } from '../../../protocol/mod.ts';
-import { ACTING, AUTO_SYNC, MASTER, OTHER, SLAVE } from '../../../simulation/clusters/acting-pair.ts';
+import {
+  ACTING,
+  AUTO_SYNC,
+  MASTER,
+  OTHER,
+  SLAVE,
+} from '../../../simulation/clusters/acting-pair.ts';
 import { controllerProgram } from '../../../simulation/clusters/servers.ts';
 import { NAME_SERVER, singleBroker } from '../../../simulation/clusters/specs.ts';
 import { ADMIN, SERVERS } from '../../../test/cluster/spec.ts';

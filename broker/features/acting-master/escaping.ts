@@ -10,13 +10,13 @@ import type { Clock } from '../../../runtime/mod.ts';
 import { type ConsumeQueue, QueueEntries, type QueueStore } from '../../../store/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
 import type { DelayProgress } from '../../send/delays/delay-progress.ts';
-import { delayLevelsOf, dueTimeOf } from '../../storing/delay-levels.ts';
-import type { Escapes } from '../../storing/escapes.ts';
 import type { DueWalk } from '../../send/timers/due-walk.ts';
 import type { Timers } from '../../send/timers/timers.ts';
 import { ageOf, type HalfMessage } from '../../send/transactions/half-messages.ts';
 import type { Transactions } from '../../send/transactions/transactions.ts';
 import { findUnnotedCommit } from '../../send/transactions/unnoted-commit.ts';
+import { delayLevelsOf, dueTimeOf } from '../../storing/delay-levels.ts';
+import type { Escapes } from '../../storing/escapes.ts';
 import type { EscapeSender } from './escape-sender.ts';
 
 const HELD_MAX = 10_000;

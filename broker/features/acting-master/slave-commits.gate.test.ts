@@ -7,8 +7,8 @@ import type { ActingWorld } from '../../../test/fakes/acting-world.ts';
 import { QUEUE, withActingPair } from '../../../test/fakes/acting-world.ts';
 import { runsOf } from '../../../test/levels/level.ts';
 import { replace } from '../../../test/planted-defects.ts';
-import { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';
 import { Replicas } from '../../replication/replicas.ts';
+import { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';
 import { SlaveCommits } from './slave-commits.ts';
 
 const { consumerGroup: group, topic } = QUEUE;

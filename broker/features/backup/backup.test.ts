@@ -12,7 +12,13 @@ import {
   sendHeader,
   withBroker,
 } from '../../../test/fakes/broker-world.ts';
-import { COMPACTING, put, readKeys, rollLog, setTopic } from '../../../test/stores/compacted-world.ts';
+import {
+  COMPACTING,
+  put,
+  readKeys,
+  rollLog,
+  setTopic,
+} from '../../../test/stores/compacted-world.ts';
 import { backUp } from './back-up.ts';
 import { restore } from './restore.ts';
 import { tarHeader } from './tar.ts';

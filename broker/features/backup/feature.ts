@@ -2,15 +2,15 @@
 import { openBucket } from '../../../bucket/mod.ts';
 import type { Runtime } from '../../../runtime/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
-import type { Sharing } from '../../kernel/hooks.ts';
-import type { Kernel, StartOptions } from '../../kernel/kernel.ts';
+import type { Sharing, StartOptions } from '../../kernel/hooks.ts';
+import type { Kernel } from '../../kernel/kernel.ts';
 import { openUsers } from '../../security/users/feature.ts';
 import { createBackups, type OpenBucket } from './backups.ts';
 import { backupInfo } from './reporting.ts';
 import { type Restored, restoreAtStart } from './restoring.ts';
 import type { ScheduledBackups } from './scheduled-backups.ts';
 
-declare module '../../kernel/kernel.ts' {
+declare module '../../kernel/hooks.ts' {
   interface StartOptions {
     /** Opens the buckets for backups, restores and tiered storage. The default uses S3. */
     readonly openBucket?: OpenBucket;

@@ -12,12 +12,12 @@ import { describeRestoreRoom, parseIp } from '../../../protocol/mod.ts';
 import { DiskError, makeDurableFolder, type Runtime } from '../../../runtime/mod.ts';
 import { MessageStore, StoreError } from '../../../store/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
+import { isFittedSize } from '../../kernel/log-file-size.ts';
 import { NO_KEY } from '../../security/keys/key.ts';
 import { KeyFile } from '../../security/keys/key-file.ts';
 import { storing } from '../../storing/options.ts';
-import { showTime } from '../../storing/times.ts';
-import { isFittedSize } from '../../kernel/log-file-size.ts';
 import { storeOptions } from '../../storing/store-options.ts';
+import { showTime } from '../../storing/times.ts';
 import { bucketOf, type OpenBucket, originOf } from './backups.ts';
 import {
   type Backup,

@@ -1,5 +1,10 @@
 import { expect, test } from 'vitest';
-import { decodeRecords, formatProperties, PROPERTY, parseProperties } from '../../../protocol/mod.ts';
+import {
+  decodeRecords,
+  formatProperties,
+  PROPERTY,
+  parseProperties,
+} from '../../../protocol/mod.ts';
 import { sleep } from '../../../runtime/mod.ts';
 import { topicOf } from '../../../simulation/life/group-client.ts';
 import {

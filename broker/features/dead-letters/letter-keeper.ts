@@ -6,9 +6,9 @@
 import { groupOfLetters, isDeadLetterTopic } from '../../../protocol/mod.ts';
 import { DiskError, type InternalErrors, type Log, type Timer } from '../../../runtime/mod.ts';
 import { type RetentionStore, StoreError } from '../../../store/mod.ts';
+import { queuesOf } from '../../clients/progress.ts';
 import type { BrokerConfig } from '../../config.ts';
 import type { BrokerMeter } from '../../metrics.ts';
-import { queuesOf } from '../../clients/progress.ts';
 import { logOffsetFrom } from '../../storing/message-reader.ts';
 import type { Topic } from '../../tables/topics/topic.ts';
 import type { Topics } from '../../tables/topics/topics.ts';

@@ -5,7 +5,12 @@
  * Letters beyond the limits of `kept-limits.ts` are dropped, the first in the queue first. But no letter
  * is dropped before the retention time has ended, unless `cleanFileForciblyEnable` is true.
  */
-import { formatFirstLetter, PROPERTY, PropertyList, parseProperties } from '../../../protocol/mod.ts';
+import {
+  formatFirstLetter,
+  PROPERTY,
+  PropertyList,
+  parseProperties,
+} from '../../../protocol/mod.ts';
 import { type Clock, sleep } from '../../../runtime/mod.ts';
 import type { AppendStatus, QueueStore, RetentionStore } from '../../../store/mod.ts';
 import type { BrokerConfig } from '../../config.ts';

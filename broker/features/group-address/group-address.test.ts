@@ -1,6 +1,11 @@
 import { expect, test } from 'vitest';
 import { brokerRequests } from '../../../protocol/mod.ts';
-import { type Dispatcher, dispatcher, RemotingClient, RemotingServer } from '../../../remoting/mod.ts';
+import {
+  type Dispatcher,
+  dispatcher,
+  RemotingClient,
+  RemotingServer,
+} from '../../../remoting/mod.ts';
 import { type Runtime, sleep } from '../../../runtime/mod.ts';
 import { simulated } from '../../../simulation/mod.ts';
 import { holdGroupAddress } from './group-port.ts';

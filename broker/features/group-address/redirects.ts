@@ -14,10 +14,10 @@ import { isRelayed } from '../../clients/client-paths.ts';
 import type { Consumers } from '../../clients/consumers.ts';
 import type { Producers } from '../../clients/producers.ts';
 import type { BrokerConfig } from '../../config.ts';
-import type { BrokerRole } from '../../storing/role.ts';
 import { askForFacts } from '../../replication/members.ts';
 import type { Replication } from '../../replication/replication.ts';
 import type { Users } from '../../security/users/users.ts';
+import type { BrokerRole } from '../../storing/role.ts';
 
 type Table = typeof brokerRequests;
 

@@ -1,9 +1,10 @@
 /** Follows the file of encryption keys, and reports which data still needs an old key. */
-import { backup } from '../backup/feature.ts';
+
 import type { Feature } from '../../kernel/hooks.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
-import { openTier } from '../tier/feature.ts';
 import { openUsers } from '../../security/users/feature.ts';
+import { backup } from '../backup/feature.ts';
+import { openTier } from '../tier/feature.ts';
 import { KeyRotation } from './key-rotation.ts';
 
 export function openKeyRotation(kernel: Kernel): Feature {

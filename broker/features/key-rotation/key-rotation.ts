@@ -11,12 +11,12 @@ import {
   visitInSlices,
 } from '../../../runtime/mod.ts';
 import { type LogStore, StoreError } from '../../../store/mod.ts';
+import type { BrokerMeter } from '../../metrics.ts';
 import { NO_KEY } from '../../security/keys/key.ts';
 import type { KeyFile } from '../../security/keys/key-file.ts';
-import type { BrokerMeter } from '../../metrics.ts';
-import { KeyWait, type WaitParts } from './key-wait.ts';
 import { OWN_KEY_REMEDY } from '../../security/users/stored-passwords.ts';
 import type { Users } from '../../security/users/users.ts';
+import { KeyWait, type WaitParts } from './key-wait.ts';
 
 const PERIOD_MS = 1000;
 const USERS_PER_SLICE = 16;

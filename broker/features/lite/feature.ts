@@ -2,15 +2,15 @@
 import { requestSeries } from '../../../remoting/mod.ts';
 import type { Sharing } from '../../kernel/hooks.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
-import type { LightOffsets } from './light/light-offsets.ts';
-import { openOffsetsFile } from './light/offsets-file.ts';
-import { withQueueHandlers } from './light/queue-handlers.ts';
-import type { BrokerMeter } from '../../metrics.ts';
 import { remembered } from '../../kernel/request-times.ts';
+import type { BrokerMeter } from '../../metrics.ts';
 import { openTier } from '../tier/feature.ts';
 import { liteConsumerHandlers, withLiteConsumers } from './consumer-handlers.ts';
 import { type FastLiteParts, fastLiteAck, fastLitePop } from './fast-requests.ts';
 import { liteInfoHandlers } from './info-handlers.ts';
+import type { LightOffsets } from './light/light-offsets.ts';
+import { openOffsetsFile } from './light/offsets-file.ts';
+import { withQueueHandlers } from './light/queue-handlers.ts';
 import { LightService } from './light-service.ts';
 import { LiteLags } from './lite-lag.ts';
 

@@ -19,10 +19,10 @@ import {
 import type { Handlers } from '../../../remoting/mod.ts';
 import { continueSoon, take } from '../../../runtime/mod.ts';
 import type { OtherBrokers } from '../../clients/peers/other-brokers.ts';
-import { describeQueue } from './light/queue-handlers.ts';
 import { lightQueuesMax } from '../../send/light-routing.ts';
 import { liteExpirationOf } from '../../tables/topics/attributes.ts';
 import { countBacklogs } from './backlog.ts';
+import { describeQueue } from './light/queue-handlers.ts';
 import type { LiteConsumers } from './lite-consumers.ts';
 import { LiteClient, type LiteGroup } from './lite-group.ts';
 import { LiteLags } from './lite-lag.ts';

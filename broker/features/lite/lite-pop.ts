@@ -7,11 +7,11 @@ import { Failure } from '../../../protocol/mod.ts';
 import { type ServerConnection } from '../../../remoting/mod.ts';
 import { FatalError } from '../../../runtime/mod.ts';
 import { HeldRequest } from '../../clients/held-requests.ts';
-import { readMessages } from './light/reading.ts';
-import { loadsMessages } from './light/tiered.ts';
 import { isSameAttempt, lockAfterPop } from '../../consume/pop/order-lock.ts';
 import { requireReadable } from '../../consume/pop/request-checks.ts';
 import type { Topic } from '../../tables/topics/topic.ts';
+import { readMessages } from './light/reading.ts';
+import { loadsMessages } from './light/tiered.ts';
 import type { LiteConsumers } from './lite-consumers.ts';
 import type { LiteClient, LiteGroup, Subscriber, WaitingPop } from './lite-group.ts';
 

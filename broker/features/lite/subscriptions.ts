@@ -5,7 +5,12 @@ import {
   liteSubscriptions,
   type OffsetOption,
 } from '../../../protocol/bodies/mod.ts';
-import { clientRequests, Failure, findLiteTopicProblem, liteQueueOf } from '../../../protocol/mod.ts';
+import {
+  clientRequests,
+  Failure,
+  findLiteTopicProblem,
+  liteQueueOf,
+} from '../../../protocol/mod.ts';
 import type { ServerConnection } from '../../../remoting/mod.ts';
 import type { LightQueue } from '../../../store/mod.ts';
 import { MEMORY_PER_NAME } from '../../send/light-routing.ts';

@@ -1,11 +1,12 @@
 /** A second site: a standby that copies the log of the primary, and can take its place. */
-import { openDelays } from '../../send/delays/feature.ts';
+
 import type { Feature } from '../../kernel/hooks.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
-import { openTier } from '../tier/feature.ts';
+import { openUsers } from '../../security/users/feature.ts';
+import { openDelays } from '../../send/delays/feature.ts';
 import { openTimers } from '../../send/timers/feature.ts';
 import { openTransactions } from '../../send/transactions/feature.ts';
-import { openUsers } from '../../security/users/feature.ts';
+import { openTier } from '../tier/feature.ts';
 import { HistoryCheck } from './history-check.ts';
 import { lostHandlers, lostInfo } from './lost/lost-handlers.ts';
 import type { Site } from './site.ts';

@@ -8,9 +8,9 @@ import { BucketError } from '../../../bucket/mod.ts';
 import type { SiteSetup, TieredFile } from '../../../protocol/bodies/mod.ts';
 import type { Runtime } from '../../../runtime/mod.ts';
 import type { KeyFile } from '../../security/keys/key-file.ts';
-import { isTiering, type RetentionOptions } from '../tier/options.ts';
 import type { TierCatalog } from '../tier/catalog.ts';
 import type { ReadHistory } from '../tier/log-order.ts';
+import { isTiering, type RetentionOptions } from '../tier/options.ts';
 import { PAGE_BYTES } from '../tier/packs.ts';
 import { allPacks, unusedSince } from '../tier/tiered-file.ts';
 

@@ -11,9 +11,9 @@
  * too late. Store times are not used, because they stay too high after a fast clock is corrected.
  */
 import type { SiteReport } from '../../../protocol/bodies/mod.ts';
-import { journalQueue } from '../../storing/journal/records.ts';
 import type { Replication } from '../../replication/replication.ts';
 import { findDiskError } from '../../replication/state/reserve-file.ts';
+import { journalQueue } from '../../storing/journal/records.ts';
 import { findMessage } from '../../storing/store-message.ts';
 
 /** Time between marks (about 130 bytes each). A restarted standby needs the rare `idle` marks. */

@@ -15,10 +15,10 @@ import {
 } from '../../../protocol/bodies/mod.ts';
 import { Failure } from '../../../protocol/mod.ts';
 import { formatAddress, readText, replaceFile } from '../../../runtime/mod.ts';
-import { NO_KEY } from '../../security/keys/key.ts';
 import { requireExpected } from '../../replication/members.ts';
 import type { Replication } from '../../replication/replication.ts';
 import { findDiskError } from '../../replication/state/reserve-file.ts';
+import { NO_KEY } from '../../security/keys/key.ts';
 import { visitClusterGroups } from '../../security/users/cluster-groups.ts';
 import type { Users } from '../../security/users/users.ts';
 import { describeForOtherSite } from './between-sites.ts';

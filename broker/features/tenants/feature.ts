@@ -1,9 +1,9 @@
 /** What tenants use of their limits, here and at the other broker groups. */
 import { retryTopic } from '../../../protocol/mod.ts';
-import { openDelays } from '../../send/delays/feature.ts';
 import { forgetTopic } from '../../kernel/deletions.ts';
 import type { Feature } from '../../kernel/hooks.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
+import { openDelays } from '../../send/delays/feature.ts';
 import { openTimers } from '../../send/timers/feature.ts';
 import { openTransactions } from '../../send/transactions/feature.ts';
 import { StoreCounts } from './counts.ts';

@@ -1,8 +1,8 @@
 /** Decides whether a recall frees one of a tenant's timers. A repeated or unmatched recall does not. */
 import { PROPERTY, parseProperties, recallKey, TIMER_TOPIC } from '../../../protocol/mod.ts';
 import type { SearchStore } from '../../../store/mod.ts';
-import { findMessage } from '../../storing/store-message.ts';
 import { readTimed, slotOf } from '../../send/timers/timed-message.ts';
+import { findMessage } from '../../storing/store-message.ts';
 
 /** If this many records share a key, the recall is ignored, and the timer counts until it is due. */
 const HITS_MAX = 16;

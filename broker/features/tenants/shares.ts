@@ -1,8 +1,17 @@
 /** Charges the work of a broker to the tenants that cause it, for fair shares (ADR 63). */
 
-import { findAccount, findListRefusal, type KnownUser, signingKeysOf } from '../../../access/mod.ts';
+import {
+  findAccount,
+  findListRefusal,
+  type KnownUser,
+  signingKeysOf,
+} from '../../../access/mod.ts';
 import { ACCESS_KEY } from '../../../protocol/mod.ts';
-import { type ServerConnection, type ServerParts, SIGNED_PART_BYTES } from '../../../remoting/mod.ts';
+import {
+  type ServerConnection,
+  type ServerParts,
+  SIGNED_PART_BYTES,
+} from '../../../remoting/mod.ts';
 import { type Clock, FairShares } from '../../../runtime/mod.ts';
 import type { LogStore } from '../../../store/mod.ts';
 import type { BrokerConfig } from '../../config.ts';

@@ -15,8 +15,8 @@ import {
 } from '../../../protocol/mod.ts';
 import type { QueueLocks } from '../../tables/groups/queue-locks.ts';
 import type { SubscriptionGroups, WantedGroup } from '../../tables/groups/subscription-groups.ts';
-import { isTiering, type RetentionOptions, usualRetentionHours } from '../tier/options.ts';
 import type { Topics, WantedTopic } from '../../tables/topics/topics.ts';
+import { isTiering, type RetentionOptions, usualRetentionHours } from '../tier/options.ts';
 import type { Accounts, Use } from './accounts.ts';
 import { ClusterNames, type Key } from './cluster-names.ts';
 

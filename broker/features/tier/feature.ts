@@ -1,13 +1,13 @@
 /** Tiered storage: old files of the log move to a bucket, and stay readable. */
 import { tierCatalogTable } from '../../../protocol/bodies/mod.ts';
-import { bucketOf } from '../backup/backups.ts';
-import { backup, bucketsOf } from '../backup/feature.ts';
 import type { Sharing } from '../../kernel/hooks.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
+import { bucketOf } from '../backup/backups.ts';
+import { backup, bucketsOf } from '../backup/feature.ts';
 import { TierCatalog } from './catalog.ts';
 import { type OpenTierThreads, Tiering } from './tiering.ts';
 
-declare module '../../kernel/kernel.ts' {
+declare module '../../kernel/hooks.ts' {
   interface StartOptions {
     /** If absent, all work for tiered storage is done on the broker's own thread. */
     readonly openTierThreads?: OpenTierThreads;

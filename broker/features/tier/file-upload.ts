@@ -6,8 +6,8 @@ import type { TieredFile } from '../../../protocol/bodies/mod.ts';
 import type { ViewedBuffer } from '../../../protocol/mod.ts';
 import { assert, endOfTurn, type OpenFile, SLICE_BYTES } from '../../../runtime/mod.ts';
 import { countMessages, hasQueueOffset, ScannedRecord } from '../../../store/mod.ts';
-import type { LogFiles } from '../backup/log-files.ts';
 import { NO_KEY } from '../../security/keys/key.ts';
+import type { LogFiles } from '../backup/log-files.ts';
 import {
   encodePage,
   encodeRuns,

@@ -2,14 +2,14 @@
 import type { Bucket } from '../../../bucket/mod.ts';
 import { type Runtime, sleep } from '../../../runtime/mod.ts';
 import type { QueueStore } from '../../../store/mod.ts';
-import { addressOf } from '../backup/store-place.ts';
 import type { BrokerConfig } from '../../config.ts';
 import type { MetadataJournal } from '../../storing/journal/journal.ts';
-import { isTiering } from './options.ts';
+import { addressOf } from '../backup/store-place.ts';
 import { copyBorrowed } from './borrowed-files.ts';
 import type { TierCatalog } from './catalog.ts';
 import type { TierFailures } from './failures.ts';
 import type { History } from './history.ts';
+import { isTiering } from './options.ts';
 import { type CleaningParts, clean } from './owning/cleaning.ts';
 import { Ownership } from './owning/ownership.ts';
 import type { TierRetention } from './retention.ts';

@@ -2,9 +2,9 @@
 import { isJournalTopic, isSystemTopic, splitLiteQueue } from '../../../protocol/mod.ts';
 import type { QueueStore } from '../../../store/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
-import { isTiering, usualRetentionHours } from './options.ts';
 import { parseTime } from '../../storing/times.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
+import { isTiering, usualRetentionHours } from './options.ts';
 
 const HOUR_MS = 3_600_000;
 

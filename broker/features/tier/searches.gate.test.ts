@@ -1,6 +1,11 @@
 /** Messages that have left the log are found by other means than their queue. */
 import { expect, test } from 'vitest';
-import { decodeRecords, encodeLastKey, formatProperty, responseCodes } from '../../../protocol/mod.ts';
+import {
+  decodeRecords,
+  encodeLastKey,
+  formatProperty,
+  responseCodes,
+} from '../../../protocol/mod.ts';
 import type { Host } from '../../../simulation/mod.ts';
 import { bodiesIn, PLACE, TierWorld } from '../../../test/s3/tier-world.ts';
 

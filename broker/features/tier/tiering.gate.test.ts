@@ -5,8 +5,8 @@ import type { Host } from '../../../simulation/mod.ts';
 import { seeds } from '../../../simulation/seeds.ts';
 import { bodiesIn, PLACE, TIERED, TierWorld } from '../../../test/s3/tier-world.ts';
 import { ENCRYPTING, idOf, KEY_PATH, keyLine } from '../../../test/stores/keys.ts';
-import { MetadataJournal } from '../../storing/journal/journal.ts';
 import type { Broker } from '../../mod.ts';
+import { MetadataJournal } from '../../storing/journal/journal.ts';
 
 test.each(seeds({ quick: 1, gate: 4, search: 300 }))(
   'each offset keeps its message through power failures, a failing bucket and new topics of old names: seed %i',

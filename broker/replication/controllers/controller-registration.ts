@@ -12,9 +12,9 @@ import { syncStateSet } from '../../../protocol/bodies/mod.ts';
 import { type ResponseHeader, controllerRequests as rows } from '../../../protocol/mod.ts';
 import { formatAddress, readText, replaceFile } from '../../../runtime/mod.ts';
 import { heartbeatTimeoutMs } from '../../config.ts';
+import type { Site } from '../../features/site/site.ts';
 import { requireExpected } from '../members.ts';
 import type { Replication } from '../replication.ts';
-import type { Site } from '../../features/site/site.ts';
 import { type Controllers, isRefusal } from './controllers.ts';
 import { LagWarning } from './lag-warning.ts';
 

@@ -2,7 +2,12 @@
  * Elections by controllers (`enableControllerMode`): the broker registers, sends heartbeats, and turns
  * the controllers' decisions into events. While it reaches no controller, it keeps its role.
  */
-import { brokerRequests, controllerRequests, Failure, responseCodes } from '../../../protocol/mod.ts';
+import {
+  brokerRequests,
+  controllerRequests,
+  Failure,
+  responseCodes,
+} from '../../../protocol/mod.ts';
 import { RemoteRefusal } from '../../../remoting/mod.ts';
 import {
   type Address,
@@ -12,6 +17,7 @@ import {
   parseAddress,
   sleep,
 } from '../../../runtime/mod.ts';
+import { Site } from '../../features/site/site.ts';
 import type { ElectionResult, Facts } from '../core-events.ts';
 import type { Elections } from '../elections.ts';
 import {
@@ -24,7 +30,6 @@ import {
   withoutAnswer,
 } from '../members.ts';
 import type { Replication } from '../replication.ts';
-import { Site } from '../../features/site/site.ts';
 import { ControllerRegistration, type GroupState, stateOf } from './controller-registration.ts';
 import { Controllers, isRefusal, UNSURE_MS } from './controllers.ts';
 import { SyncStateSet } from './sync-state-set.ts';

@@ -8,13 +8,13 @@ import { Failure } from '../../../protocol/mod.ts';
 import { type LogPosition, type StreamMessage, StreamRaft, type Vote } from '../../../raft/mod.ts';
 import { formatAddress, SampledWarning, sleep } from '../../../runtime/mod.ts';
 import type { Terms } from '../../../store/mod.ts';
-import { listOf, type Peer, peersOf } from './options.ts';
 import type { ElectionResult, Facts } from '../core-events.ts';
 import type { Elections, OpenPort } from '../elections.ts';
 import { PLAIN_EPOCH } from '../epochs.ts';
 import { diskCounter } from '../members.ts';
 import type { Replication } from '../replication.ts';
 import { findDiskError } from '../state/reserve-file.ts';
+import { listOf, type Peer, peersOf } from './options.ts';
 import { RaftPort } from './raft-port.ts';
 import { VoteFile } from './vote-file.ts';
 

@@ -11,10 +11,10 @@ import {
 } from '../../../raft/mod.ts';
 import { dispatcher, NO_ANSWER, PeerSender } from '../../../remoting/mod.ts';
 import { type Address, changeState, formatAddress, SampledWarning } from '../../../runtime/mod.ts';
-import { type Peer, peersOf } from './options.ts';
 import type { Master } from '../core-events.ts';
 import type { OpenPort } from '../elections.ts';
 import type { Replication } from '../replication.ts';
+import { type Peer, peersOf } from './options.ts';
 
 const MIXED =
   'A DLedger group cannot have brokers of both RocketMQ and Gantry: stop all, and start all as one kind';

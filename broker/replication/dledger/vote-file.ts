@@ -8,8 +8,8 @@ import type { Vote } from '../../../raft/mod.ts';
 import { type Disk, readText } from '../../../runtime/mod.ts';
 import { StoreError } from '../../../store/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
-import { peersOf } from './options.ts';
 import { finishReplacing, replaceWithReserve } from '../state/reserve-file.ts';
+import { peersOf } from './options.ts';
 
 export class VoteFile {
   readonly #disk: Disk;

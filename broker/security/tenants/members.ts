@@ -4,7 +4,11 @@
  * It also keeps such rules away from brokers that do not support tenants.
  */
 import { whyOutside } from '../../../access/mod.ts';
-import { DEFAULT_USERS_MAX, type StoredUser, type TenantInfo } from '../../../protocol/bodies/mod.ts';
+import {
+  DEFAULT_USERS_MAX,
+  type StoredUser,
+  type TenantInfo,
+} from '../../../protocol/bodies/mod.ts';
 import { Failure } from '../../../protocol/mod.ts';
 import type { Tenants } from './tenants.ts';
 

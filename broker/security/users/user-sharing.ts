@@ -16,8 +16,8 @@ import {
 import { RemoteRefusal } from '../../../remoting/mod.ts';
 import { DiskError, NetworkError, type Runtime, type Timer } from '../../../runtime/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
-import { NO_KEY } from '../keys/key.ts';
 import type { SavedTables } from '../../tables/files/metadata.ts';
+import { NO_KEY } from '../keys/key.ts';
 import {
   type ClusterGroupParts,
   type ClusterGroups,

@@ -29,8 +29,8 @@ import {
   roleCredentials,
 } from '../../../protocol/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
-import { NO_KEY } from '../keys/key.ts';
 import { UsersTable } from '../../tables/files/users-table.ts';
+import { NO_KEY } from '../keys/key.ts';
 import { Tenants } from '../tenants/tenants.ts';
 import { formsOf, keyIdOfForm, type StoredPasswords } from './stored-passwords.ts';
 import { isDeleted } from './versions.ts';

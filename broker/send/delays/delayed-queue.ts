@@ -27,7 +27,12 @@ import type { Intake } from '../../storing/intake.ts';
 import { MessageReader } from '../../storing/message-reader.ts';
 import { findRealQueue } from '../../storing/real-queue.ts';
 import type { SendCounts } from '../../storing/send-counts.ts';
-import { COPIES_PER_TURN, copiesOfTurn, copyOf, storeMessage } from '../../storing/store-message.ts';
+import {
+  COPIES_PER_TURN,
+  copiesOfTurn,
+  copyOf,
+  storeMessage,
+} from '../../storing/store-message.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
 import type { DelayProgress } from './delay-progress.ts';
 import { type DelayTopic, type Destination, firstWaiting } from './delay-topic.ts';

@@ -8,9 +8,9 @@ import {
   parseProperties,
 } from '../../../protocol/mod.ts';
 import type { ServerConnection } from '../../../remoting/mod.ts';
-import { hasOffsets, logicalOffset } from '../../tables/topics/logical-queue.ts';
 import type { Intake } from '../../storing/intake.ts';
 import type { SendAnswer } from '../../storing/send-answer.ts';
+import { hasOffsets, logicalOffset } from '../../tables/topics/logical-queue.ts';
 import type { Topic } from '../../tables/topics/topic.ts';
 
 export interface AnswerParts {

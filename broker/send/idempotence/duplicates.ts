@@ -16,7 +16,13 @@ import {
   parseProperties,
 } from '../../../protocol/mod.ts';
 import type { Clock } from '../../../runtime/mod.ts';
-import type { Appended, AppendStore, LogOffset, QueueStore, SearchStore } from '../../../store/mod.ts';
+import type {
+  Appended,
+  AppendStore,
+  LogOffset,
+  QueueStore,
+  SearchStore,
+} from '../../../store/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
 import { findMessage } from '../../storing/store-message.ts';
 import type { Topic } from '../../tables/topics/topic.ts';

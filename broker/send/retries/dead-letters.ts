@@ -10,9 +10,9 @@ import {
   isSystemGroup,
   isSystemTopic,
 } from '../../../protocol/mod.ts';
-import type { SubscriptionGroups } from '../../tables/groups/subscription-groups.ts';
 import type { BrokerMeter } from '../../metrics.ts';
 import { FAQ } from '../../storing/append-failures.ts';
+import type { SubscriptionGroups } from '../../tables/groups/subscription-groups.ts';
 import { createForGroup } from '../../tables/topics/auto-create.ts';
 import type { Topic } from '../../tables/topics/topic.ts';
 import type { Topics } from '../../tables/topics/topics.ts';

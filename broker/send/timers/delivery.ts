@@ -16,7 +16,6 @@ import {
   type LoadingReader,
   type RecordStore,
 } from '../../../store/mod.ts';
-import type { Destination } from '../delays/delay-topic.ts';
 import type { Intake } from '../../storing/intake.ts';
 import { MessageReader } from '../../storing/message-reader.ts';
 import { findRealQueue } from '../../storing/real-queue.ts';
@@ -24,6 +23,7 @@ import { copiesOfTurn, copyOf, storeMessage } from '../../storing/store-message.
 import type { Topic } from '../../tables/topics/topic.ts';
 import { newTopic } from '../../tables/topics/topic-config.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
+import type { Destination } from '../delays/delay-topic.ts';
 import { mayEscape } from './due-walk.ts';
 import type { OpenSlot } from './open-slot.ts';
 import { type RollConfig, setRollTime } from './rolling.ts';

@@ -1,8 +1,8 @@
 /** Delivery times: a message waits on the timer wheel, and is then copied to its topic. */
 import { timerMetrics } from '../../../protocol/bodies/mod.ts';
-import { type Table, TIMERS_KEY } from '../../storing/journal/tables.ts';
 import type { Sharing } from '../../kernel/hooks.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
+import { type Table, TIMERS_KEY } from '../../storing/journal/tables.ts';
 import { Changes } from '../../tables/files/recent-changes.ts';
 import { TimerCounts } from './timer-counts.ts';
 import { observeTimers } from './timer-gauges.ts';

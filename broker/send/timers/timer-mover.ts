@@ -13,7 +13,12 @@ import { DiskError, type Runtime, SampledWarning, sleep } from '../../../runtime
 import type { QueueStore } from '../../../store/mod.ts';
 import type { Intake } from '../../storing/intake.ts';
 import { MessageReader } from '../../storing/message-reader.ts';
-import { COPIES_PER_TURN, copiesOfTurn, copyOf, storeMessage } from '../../storing/store-message.ts';
+import {
+  COPIES_PER_TURN,
+  copiesOfTurn,
+  copyOf,
+  storeMessage,
+} from '../../storing/store-message.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
 import { timerTopic } from './delivery.ts';
 import { MOVED_BASE } from './moved-timers.ts';

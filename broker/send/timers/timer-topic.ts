@@ -2,12 +2,17 @@
  * Decides which messages wait for a delivery time. They are stored in RocketMQ's timer topic; their
  * properties contain the real topic and queue, and the slot of the time.
  */
-import { Failure, PROPERTY, type PropertyList, type PropertyLookup } from '../../../protocol/mod.ts';
+import {
+  Failure,
+  PROPERTY,
+  type PropertyList,
+  type PropertyLookup,
+} from '../../../protocol/mod.ts';
 import type { Clock } from '../../../runtime/mod.ts';
 import { TOPIC_BYTES_MAX } from '../../../store/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
-import type { Destination, Target } from '../delays/delay-topic.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
+import type { Destination, Target } from '../delays/delay-topic.ts';
 import { timerTopic } from './delivery.ts';
 import { setRollTime } from './rolling.ts';
 import { type OwnersPort, SlotShares } from './slot-shares.ts';

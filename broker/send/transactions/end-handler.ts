@@ -12,11 +12,11 @@ import {
 import { type Handlers, NO_ANSWER, type Request } from '../../../remoting/mod.ts';
 import type { Clock } from '../../../runtime/mod.ts';
 import type { RecordStore } from '../../../store/mod.ts';
+import { namesOtherMessage } from '../../clients/lost-offsets/lost-offsets.ts';
 import type { OwnersPort } from '../../clients/producers.ts';
 import type { BrokerConfig } from '../../config.ts';
-import type { BrokerRole } from '../../storing/role.ts';
-import { namesOtherMessage } from '../../clients/lost-offsets/lost-offsets.ts';
 import { MessageReader } from '../../storing/message-reader.ts';
+import type { BrokerRole } from '../../storing/role.ts';
 import { immunityMs } from './half-messages.ts';
 import { topicOf } from './message-key.ts';
 import type { Decision } from './transaction-counts.ts';

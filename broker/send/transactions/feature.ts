@@ -1,7 +1,8 @@
 /** Transactions: a half message waits until its producer commits it or rolls it back. */
-import { openDelays } from '../delays/feature.ts';
+
 import type { Sharing } from '../../kernel/hooks.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
+import { openDelays } from '../delays/feature.ts';
 import { openTimers } from '../timers/feature.ts';
 import { endHandlers } from './end-handler.ts';
 import { fastEnd } from './fast-end.ts';

@@ -22,8 +22,8 @@ import {
 import { firstFrom, type QueueStore } from '../../../store/mod.ts';
 import type { LogTables } from '../../storing/journal/log-tables.ts';
 import type { ReadTable, TableReader } from '../../storing/journal/table-reader.ts';
-import type { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';
 import { logOffsetFrom } from '../../storing/message-reader.ts';
+import type { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';
 import {
   type CheckState,
   isCopy,

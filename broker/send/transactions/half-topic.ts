@@ -8,11 +8,11 @@ import {
   type PropertyLookup,
 } from '../../../protocol/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
-import type { Destination, Target } from '../delays/delay-topic.ts';
 import { delayLevelOf } from '../../storing/delay-levels.ts';
 import type { Topic } from '../../tables/topics/topic.ts';
 import { newTopic } from '../../tables/topics/topic-config.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
+import type { Destination, Target } from '../delays/delay-topic.ts';
 
 /** Leaves room for the state of a copy (`copies.ts`), and for the properties that the store adds. */
 const HALF_PROPERTIES_BYTES_MAX = PROPERTIES_BYTES_MAX - 512;

@@ -1,8 +1,8 @@
 /** Builds and decodes the log records in which the broker stores its own tables. */
 import { Failure, type Host, NO_BODY } from '../../../protocol/mod.ts';
 import type { Clock } from '../../../runtime/mod.ts';
-import type { WholeMessage } from '../store-message.ts';
 import type { Topic } from '../../tables/topics/topic.ts';
+import type { WholeMessage } from '../store-message.ts';
 
 /**
  * The born host of the broker's own records. No client has this address, so no client can forge such a

@@ -1,8 +1,8 @@
 /** The dependencies that the modules of the metadata journal share. */
 import type { BrokerConfig } from '../../config.ts';
 import type { Metadata } from '../../tables/files/metadata.ts';
-import type { Intake } from '../intake.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
+import type { Intake } from '../intake.ts';
 import type { LogTables } from './log-tables.ts';
 import type { ReaderParts } from './table-reader.ts';
 import type { Tables } from './tables.ts';

@@ -4,8 +4,8 @@ import type { FaultName } from '../../../simulation/life/faults/faults.ts';
 import { liveWholeLife } from '../../../simulation/life/life.ts';
 import { MessageStore } from '../../../store/mod.ts';
 import { replace } from '../../../test/planted-defects.ts';
-import { QueueLocks } from '../../tables/groups/queue-locks.ts';
 import { DelayProgress } from '../../send/delays/delay-progress.ts';
+import { QueueLocks } from '../../tables/groups/queue-locks.ts';
 import { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';
 import { Intake } from '../intake.ts';
 

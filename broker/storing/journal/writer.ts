@@ -11,9 +11,9 @@ import { type JournalRecord, journalRecord } from '../../../protocol/bodies/mod.
 import { METADATA_JOURNAL_TOPIC } from '../../../protocol/mod.ts';
 import { type Clock, inParts, take } from '../../../runtime/mod.ts';
 import type { AppendStatus } from '../../../store/mod.ts';
-import { storeMessage } from '../store-message.ts';
 import { Topic } from '../../tables/topics/topic.ts';
 import { newTopic } from '../../tables/topics/topic-config.ts';
+import { storeMessage } from '../store-message.ts';
 import { NO_CLIENT, ownRecord } from './own-records.ts';
 import type { JournalParts } from './parts.ts';
 import type { QueueChanges } from './queue-changes.ts';

@@ -7,7 +7,11 @@
  * position is recorded. A consumer without a position is moved back to the point of the loss whenever
  * it reconnects. So one tenant can cause duplicates for another tenant, but no skipped messages.
  */
-import type { ConsumerOffsetTable, LossEntry, PositionEntry } from '../../../protocol/bodies/mod.ts';
+import type {
+  ConsumerOffsetTable,
+  LossEntry,
+  PositionEntry,
+} from '../../../protocol/bodies/mod.ts';
 import { Changes } from '../files/recent-changes.ts';
 
 const LOSS_KEY = 'last';

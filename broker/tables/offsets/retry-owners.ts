@@ -16,8 +16,8 @@ import {
   realTopicOf,
   retryOwnersAmong,
 } from '../../../protocol/mod.ts';
-import type { SubscriptionGroups } from '../groups/subscription-groups.ts';
 import type { BrokerConfig } from '../../config.ts';
+import type { SubscriptionGroups } from '../groups/subscription-groups.ts';
 import type { ConsumerOffsets } from './consumer-offsets.ts';
 
 interface OwnerParts {

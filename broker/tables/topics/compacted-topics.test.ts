@@ -3,7 +3,13 @@ import { expect, test } from 'vitest';
 import { decodeRecords, encodeBatch, responseCodes } from '../../../protocol/mod.ts';
 import { sleep } from '../../../runtime/mod.ts';
 import { pullHeader, STORE, sendHeader, withBroker } from '../../../test/fakes/broker-world.ts';
-import { COMPACTING, put, readKeys, rollLog, setTopic } from '../../../test/stores/compacted-world.ts';
+import {
+  COMPACTING,
+  put,
+  readKeys,
+  rollLog,
+  setTopic,
+} from '../../../test/stores/compacted-world.ts';
 
 const QUEUE = { topic: 'orders', queueId: 0 };
 const HISTORY = ['a=1', 'b=1', 'a=2', 'c=1', 'a=3', 'c=2'];

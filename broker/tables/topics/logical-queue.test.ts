@@ -13,6 +13,7 @@ import {
   offsetUntil,
   type PhysicalQueues,
 } from '../../consume/static-topics/logical-offsets.ts';
+import { logicalResult, type PullResult } from '../../consume/static-topics/pull-result.ts';
 import {
   logicalOffset,
   newestPart,
@@ -20,7 +21,6 @@ import {
   physicalOffset,
   type QueuePart,
 } from './logical-queue.ts';
-import { logicalResult, type PullResult } from '../../consume/static-topics/pull-result.ts';
 
 const { PULL_NOT_FOUND, PULL_OFFSET_MOVED, PULL_RETRY_IMMEDIATELY, SUCCESS } = responseCodes;
 

@@ -4,7 +4,13 @@ import { responseCodes } from '../../../protocol/mod.ts';
 import { sleep } from '../../../runtime/mod.ts';
 import { type BrokerWorld, pullHeader, withBroker } from '../../../test/fakes/broker-world.ts';
 import { age } from '../../../test/stores/aging.ts';
-import { ALL_HOURS, put, readKeys, rollLog, setTopic } from '../../../test/stores/compacted-world.ts';
+import {
+  ALL_HOURS,
+  put,
+  readKeys,
+  rollLog,
+  setTopic,
+} from '../../../test/stores/compacted-world.ts';
 
 const QUEUE = { topic: 'orders', queueId: 0 };
 const settings = [ALL_HOURS, 'cleanResourceInterval=1000', 'mappedFileSizeCommitLog=65536'];

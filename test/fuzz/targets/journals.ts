@@ -1,8 +1,8 @@
 /** The broker's own records in the log. Each input is the last record before a crash. */
 
-import { decodeOwn } from '../../../broker/storing/journal/own-records.ts';
 import { applyEntry, formatEntries } from '../../../broker/consume/pop/journal-entries.ts';
 import { PopState } from '../../../broker/consume/pop/state.ts';
+import { decodeOwn } from '../../../broker/storing/journal/own-records.ts';
 import { journalRecord, popJournalRecord } from '../../../protocol/bodies/mod.ts';
 import {
   type DecodedRecord,

@@ -9,9 +9,14 @@
 import { Failure, LIGHT_JOURNAL_TOPIC } from '../../../../protocol/mod.ts';
 import { inParts } from '../../../../runtime/mod.ts';
 import { encodeJournal, type JournalChange, type LightQueue } from '../../../../store/mod.ts';
-import type { Answers, LogTable, SafetyWaiter, Written } from '../../../storing/journal/log-tables.ts';
-import { NO_CLIENT, ownRecord } from '../../../storing/journal/own-records.ts';
 import { requirePutOk } from '../../../storing/append-failures.ts';
+import type {
+  Answers,
+  LogTable,
+  SafetyWaiter,
+  Written,
+} from '../../../storing/journal/log-tables.ts';
+import { NO_CLIENT, ownRecord } from '../../../storing/journal/own-records.ts';
 import { storeMessage } from '../../../storing/store-message.ts';
 import { Topic } from '../../../tables/topics/topic.ts';
 import { newTopic } from '../../../tables/topics/topic-config.ts';

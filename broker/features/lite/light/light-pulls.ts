@@ -17,12 +17,16 @@ import { NO_ANSWER, type Request, type Response } from '../../../../remoting/mod
 import { FatalError } from '../../../../runtime/mod.ts';
 import { isWantedRecord, type LightEntry, type LightQueue } from '../../../../store/mod.ts';
 import type { Consumers } from '../../../clients/consumers.ts';
-import { filterOf } from '../../../clients/subscription.ts';
 import { recordFilter } from '../../../clients/filters/record-filter.ts';
-import type { SetBack } from '../../../clients/lost-offsets/reader-checks.ts';
 import { HeldPull, type LongPolling, type PolledQueue } from '../../../clients/long-polling.ts';
+import type { SetBack } from '../../../clients/lost-offsets/reader-checks.ts';
+import { filterOf } from '../../../clients/subscription.ts';
 import { codeOf, type PullStatus } from '../../../consume/pull/pull-answer.ts';
-import { type PermitLookups, type PullPermit, permitPull } from '../../../consume/pull/pull-permit.ts';
+import {
+  type PermitLookups,
+  type PullPermit,
+  permitPull,
+} from '../../../consume/pull/pull-permit.ts';
 import { deadlineOf, type PullName } from '../../../consume/pull/pull-request.ts';
 import { type Topic, unstoredTopic } from '../../../tables/topics/topic.ts';
 import { newTopic } from '../../../tables/topics/topic-config.ts';

@@ -2,17 +2,17 @@
 import type { Clock, Log } from '../../../../runtime/mod.ts';
 import type { DeliveryCounts } from '../../../clients/delivery-counts.ts';
 import type { HeldMemory } from '../../../clients/held-memory.ts';
-import type { SubscriptionGroups } from '../../../tables/groups/subscription-groups.ts';
+import type { LostOffsets } from '../../../clients/lost-offsets/lost-offsets.ts';
 import type { BrokerConfig } from '../../../config.ts';
+import type { RateQuotas } from '../../../security/users/rate-quotas.ts';
+import type { Admission } from '../../../storing/admission.ts';
+import type { Intake } from '../../../storing/intake.ts';
 import type { LogTables } from '../../../storing/journal/log-tables.ts';
 import type { BrokerRole } from '../../../storing/role.ts';
 import type { RequireShare } from '../../../tables/files/table-limit.ts';
+import type { SubscriptionGroups } from '../../../tables/groups/subscription-groups.ts';
 import type { ConsumerOffsets } from '../../../tables/offsets/consumer-offsets.ts';
-import type { LostOffsets } from '../../../clients/lost-offsets/lost-offsets.ts';
-import type { Admission } from '../../../storing/admission.ts';
-import type { Intake } from '../../../storing/intake.ts';
 import type { Topics } from '../../../tables/topics/topics.ts';
-import type { RateQuotas } from '../../../security/users/rate-quotas.ts';
 import type { TieredParts } from './tiered.ts';
 
 export interface LightParts extends TieredParts {

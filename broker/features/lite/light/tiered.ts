@@ -1,6 +1,12 @@
 /** Reads messages of light queues that have left the log and are now only in tiered storage. */
 import { decodeRecord } from '../../../../protocol/mod.ts';
-import type { Boundary, LightQueue, LightRead, QueueStore, SearchStore } from '../../../../store/mod.ts';
+import type {
+  Boundary,
+  LightQueue,
+  LightRead,
+  QueueStore,
+  SearchStore,
+} from '../../../../store/mod.ts';
 
 /** A part of a queue from tiered storage: the remaining messages up to the offset `end`. */
 export interface TieredPart {

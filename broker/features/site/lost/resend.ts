@@ -15,19 +15,19 @@ import {
   WHOLE_BATCH,
 } from '../../../../protocol/mod.ts';
 import type { AppendStatus } from '../../../../store/mod.ts';
-import type { DelayTopic, Destination, Target } from '../../../send/delays/delay-topic.ts';
 import type { Replication } from '../../../replication/replication.ts';
-import { newestPart } from '../../../tables/topics/logical-queue.ts';
+import type { DelayTopic, Destination, Target } from '../../../send/delays/delay-topic.ts';
+import { readTimed } from '../../../send/timers/timed-message.ts';
+import type { TimerTopic } from '../../../send/timers/timer-topic.ts';
+import { ownTopic } from '../../../send/transactions/half-topic.ts';
+import type { Transactions } from '../../../send/transactions/transactions.ts';
 import type { Admission } from '../../../storing/admission.ts';
 import { requirePutOk } from '../../../storing/append-failures.ts';
 import type { Intake } from '../../../storing/intake.ts';
 import { copyOf, findMessage, storeMessage } from '../../../storing/store-message.ts';
-import { readTimed } from '../../../send/timers/timed-message.ts';
-import type { TimerTopic } from '../../../send/timers/timer-topic.ts';
+import { newestPart } from '../../../tables/topics/logical-queue.ts';
 import type { Topic } from '../../../tables/topics/topic.ts';
 import type { Topics } from '../../../tables/topics/topics.ts';
-import { ownTopic } from '../../../send/transactions/half-topic.ts';
-import type { Transactions } from '../../../send/transactions/transactions.ts';
 import {
   classify,
   hasCopies,

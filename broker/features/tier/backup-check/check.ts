@@ -8,6 +8,9 @@
 import { type Bucket, BucketError } from '../../../../bucket/mod.ts';
 import { DiskError, type Runtime, uuid } from '../../../../runtime/mod.ts';
 import { StoreError } from '../../../../store/mod.ts';
+import type { BrokerConfig } from '../../../config.ts';
+import { KeyFile } from '../../../security/keys/key-file.ts';
+import { showTime } from '../../../storing/times.ts';
 import { bucketOf, type OpenBucket, originOf } from '../../backup/backups.ts';
 import {
   type Backup,
@@ -20,9 +23,6 @@ import { encryptedBucket } from '../../backup/encrypted-bucket.ts';
 import { LogFiles } from '../../backup/log-files.ts';
 import { patientBucket } from '../../backup/patient-bucket.ts';
 import { makeStore, openStore } from '../../backup/restoring.ts';
-import type { BrokerConfig } from '../../../config.ts';
-import { KeyFile } from '../../../security/keys/key-file.ts';
-import { showTime } from '../../../storing/times.ts';
 import { readTieredFiles, requireTieredObjects } from './tiered-objects.ts';
 
 export interface CheckOptions {

@@ -2,8 +2,8 @@
 import type { Bucket } from '../../../../bucket/mod.ts';
 import type { TieredFile } from '../../../../protocol/bodies/mod.ts';
 import type { QueueStore } from '../../../../store/mod.ts';
-import { DamagedBackup } from '../../backup/catalog.ts';
 import { readBack } from '../../../storing/journal/records.ts';
+import { DamagedBackup } from '../../backup/catalog.ts';
 import { nameOf } from '../packs.ts';
 import { allPacks, isInUse, objectBytes, unusedSince } from '../tiered-file.ts';
 

@@ -8,7 +8,12 @@
 import { type Bucket, BucketError } from '../../../../bucket/mod.ts';
 import { loadNativeCrc32 } from '../../../../protocol/mod.ts';
 import type { Runtime } from '../../../../runtime/mod.ts';
-import { countMessages, StoppedStore, StoreError, type StoreOptions } from '../../../../store/mod.ts';
+import {
+  countMessages,
+  StoppedStore,
+  StoreError,
+  type StoreOptions,
+} from '../../../../store/mod.ts';
 import type { BrokerConfig } from '../../../config.ts';
 import { isTiering } from '../options.ts';
 import { ConvertedFiles } from './converted-files.ts';

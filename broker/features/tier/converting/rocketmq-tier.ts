@@ -21,8 +21,8 @@ import {
   StoreError,
   searchQueue,
 } from '../../../../store/mod.ts';
-import { offsetName } from '../../backup/catalog.ts';
 import type { BrokerConfig } from '../../../config.ts';
+import { offsetName } from '../../backup/catalog.ts';
 
 const ENTRY_BYTES = 20;
 const SIZE_AT = 8;

@@ -19,8 +19,8 @@
 import { type Bucket, BucketError } from '../../../../bucket/mod.ts';
 import { generationOf } from '../../../../protocol/bodies/mod.ts';
 import { type Runtime, sleep } from '../../../../runtime/mod.ts';
-import { DISPUTE_MS, type StorePlace } from '../../backup/store-place.ts';
 import { showTime } from '../../../storing/times.ts';
+import { DISPUTE_MS, type StorePlace } from '../../backup/store-place.ts';
 import type { TierCatalog } from '../catalog.ts';
 import { attemptOf } from '../packs.ts';
 import { type Attempt, type LogAttempts, parsePackName } from './attempts.ts';

@@ -6,12 +6,12 @@
  * Queue offsets must decrease during the search. If they do not, the entries belong to an earlier queue
  * of the same name, and the search ends. Methods reject with the same errors as `History`.
  */
-import type { TieredFile } from '../../../protocol/bodies/mod.ts';
-import { decodeRecord } from '../../../protocol/mod.ts';
-import { type IndexEntry, KIND, lightHashOf } from './index-format.ts';
-import type { Chunk } from './index-reader.ts';
-import type { Range } from './packs.ts';
-import type { TieredSearch } from './tiered-search.ts';
+import type { TieredFile } from '../../../../protocol/bodies/mod.ts';
+import { decodeRecord } from '../../../../protocol/mod.ts';
+import { type IndexEntry, KIND, lightHashOf } from '../index-format.ts';
+import type { Chunk } from '../index-reader.ts';
+import type { Range } from '../packs.ts';
+import type { TieredSearch } from '../tiered-search.ts';
 
 const RECORDS_AT_ONCE = 16;
 const PART_RECORDS_MAX = 128;

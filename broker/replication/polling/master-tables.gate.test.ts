@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { subscriptionGroupConfig, subscriptionGroupTable } from '../../protocol/bodies/mod.ts';
-import { brokerRequests } from '../../protocol/mod.ts';
-import { simulated } from '../../simulation/mod.ts';
-import { pageOf } from '../tables/files/pages.ts';
+import { subscriptionGroupConfig, subscriptionGroupTable } from '../../../protocol/bodies/mod.ts';
+import { brokerRequests } from '../../../protocol/mod.ts';
+import { simulated } from '../../../simulation/mod.ts';
+import { pageOf } from '../../tables/files/pages.ts';
 import { fetchPages, type PolledMaster } from './master-tables.ts';
 
 const COUNT = 4500;

@@ -7,19 +7,19 @@ import {
   subscriptionGroupTable,
   topicConfigTable,
   topicQueueMappingDetail,
-} from '../../protocol/bodies/mod.ts';
-import { POP_JOURNAL_TOPIC, REVIVE_GROUP } from '../../protocol/mod.ts';
-import { type Runtime, runAtOnce, sleep } from '../../runtime/mod.ts';
-import { simulated } from '../../simulation/mod.ts';
-import { RequestModes } from '../consume/pop/request-modes.ts';
-import { SubscriptionGroups } from '../tables/groups/subscription-groups.ts';
-import { DelayProgress } from '../send/delays/delay-progress.ts';
-import { type PolledTables, topicsTable } from '../storing/journal/tables.ts';
-import { ConsumerOffsets } from '../tables/offsets/consumer-offsets.ts';
-import { QueueMappings } from '../tables/topics/queue-mappings.ts';
-import type { StoredTopics } from '../tables/topics/topic.ts';
-import { newTopic } from '../tables/topics/topic-config.ts';
-import { Topics } from '../tables/topics/topics.ts';
+} from '../../../protocol/bodies/mod.ts';
+import { POP_JOURNAL_TOPIC, REVIVE_GROUP } from '../../../protocol/mod.ts';
+import { type Runtime, runAtOnce, sleep } from '../../../runtime/mod.ts';
+import { simulated } from '../../../simulation/mod.ts';
+import { RequestModes } from '../../consume/pop/request-modes.ts';
+import { DelayProgress } from '../../send/delays/delay-progress.ts';
+import { type PolledTables, topicsTable } from '../../storing/journal/tables.ts';
+import { SubscriptionGroups } from '../../tables/groups/subscription-groups.ts';
+import { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';
+import { QueueMappings } from '../../tables/topics/queue-mappings.ts';
+import type { StoredTopics } from '../../tables/topics/topic.ts';
+import { newTopic } from '../../tables/topics/topic-config.ts';
+import { Topics } from '../../tables/topics/topics.ts';
 import { CopiedTables, type CopyParts } from './copied-tables.ts';
 import { MetadataCopy } from './metadata-copy.ts';
 

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import * as admin from '../../../admin/mod.ts';
-import { brokerRequests } from '../../../protocol/mod.ts';
-import { SimulatedCluster } from '../../../simulation/clusters/simulated-cluster.ts';
-import { NAME_SERVER } from '../../../simulation/clusters/specs.ts';
-import { sendHeader } from '../../../test/fakes/broker-world.ts';
-import { OtherBrokers } from './other-brokers.ts';
+import * as admin from '../admin/mod.ts';
+import { OtherBrokers } from '../broker/mod.ts';
+import { brokerRequests } from '../protocol/mod.ts';
+import { SimulatedCluster } from '../simulation/clusters/simulated-cluster.ts';
+import { NAME_SERVER } from '../simulation/clusters/specs.ts';
+import { sendHeader } from './fakes/broker-world.ts';
 
 const PLACE = { brokerName: 'a', topic: 'orders' };
 

@@ -6,10 +6,10 @@ import {
   requestModeTable,
   subscriptionGroupTable,
   topicConfigTable,
-} from '../../protocol/bodies/mod.ts';
-import { singleBroker } from '../../simulation/clusters/specs.ts';
-import type { PolledPair } from '../../test/fakes/polled-pair.ts';
-import { startPolledPair } from '../../test/fakes/polled-pair.ts';
+} from '../../../protocol/bodies/mod.ts';
+import { singleBroker } from '../../../simulation/clusters/specs.ts';
+import type { PolledPair } from '../../../test/fakes/polled-pair.ts';
+import { startPolledPair } from '../../../test/fakes/polled-pair.ts';
 
 const CONFIG = '/data/store/config';
 const topic = 'orders';

@@ -4,12 +4,12 @@
  *
  * When the cache is full, the least recently used queue is evicted.
  */
-import type { TieredFile } from '../../../protocol/bodies/mod.ts';
-import { Failure } from '../../../protocol/mod.ts';
-import { type Clock, sleep } from '../../../runtime/mod.ts';
-import type { LightQueue, LogStore } from '../../../store/mod.ts';
+import type { TieredFile } from '../../../../protocol/bodies/mod.ts';
+import { Failure } from '../../../../protocol/mod.ts';
+import { type Clock, sleep } from '../../../../runtime/mod.ts';
+import type { LightQueue, LogStore } from '../../../../store/mod.ts';
+import { Turns } from '../turns.ts';
 import type { LightHistory, LightPart, LightPast, Mark } from './light-history.ts';
-import { Turns } from './turns.ts';
 
 const LOADS_MAX = 32;
 /** Number of cached parts per queue. This many groups can read a queue at different offsets. */

@@ -2,12 +2,12 @@
  * Copies those messages of compacted topics that have left the master's log. A replica with an empty
  * log does this before it connects. So the replica has all keys before it can be in sync or be elected.
  */
-import { compactedOffer } from '../../protocol/bodies/mod.ts';
-import { brokerRequests } from '../../protocol/mod.ts';
-import { type Address, type Log, NetworkError } from '../../runtime/mod.ts';
-import type { OfferSource, ReplicaStore } from '../../store/mod.ts';
-import { reasonOf } from './link.ts';
-import { type PolledMaster, requireFollowed } from './master-tables.ts';
+import { compactedOffer } from '../../../protocol/bodies/mod.ts';
+import { brokerRequests } from '../../../protocol/mod.ts';
+import { type Address, type Log, NetworkError } from '../../../runtime/mod.ts';
+import type { OfferSource, ReplicaStore } from '../../../store/mod.ts';
+import { reasonOf } from '../link.ts';
+import { type PolledMaster, requireFollowed } from '../polling/master-tables.ts';
 
 const TIMEOUT_MS = 10_000;
 const { COPY_COMPACTED: row } = brokerRequests;

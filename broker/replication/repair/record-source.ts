@@ -2,11 +2,11 @@
  * Fetches records from the other brokers of the group, to repair a damaged log. If no broker of the
  * group has the record, a standby asks the primary site.
  */
-import { ANY_EPOCH, brokerRequests } from '../../protocol/mod.ts';
-import { NetworkError, sleep } from '../../runtime/mod.ts';
-import type { RecordSource, WantedRecord } from '../../store/mod.ts';
-import { askForFacts, requireExpected } from './members.ts';
-import type { Replication } from './replication.ts';
+import { ANY_EPOCH, brokerRequests } from '../../../protocol/mod.ts';
+import { NetworkError, sleep } from '../../../runtime/mod.ts';
+import type { RecordSource, WantedRecord } from '../../../store/mod.ts';
+import { askForFacts, requireExpected } from '../members.ts';
+import type { Replication } from '../replication.ts';
 
 /** After this many attempts, one a second, the repair stops waiting for a broker that is down. */
 const ATTEMPTS_MAX = 60;

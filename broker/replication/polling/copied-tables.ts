@@ -15,12 +15,12 @@ import type {
   RequestModeTable,
   SubscriptionGroupTable,
   TopicConfigTable,
-} from '../../protocol/bodies/mod.ts';
-import { brokerRequests, halvesOf, isSystemGroup, isSystemTopic } from '../../protocol/mod.ts';
-import { type Log, type Slices, visitInSlices } from '../../runtime/mod.ts';
-import type { ReplicaStore } from '../../store/mod.ts';
-import type { PolledTables } from '../storing/journal/tables.ts';
-import { isShared } from './log-comparison.ts';
+} from '../../../protocol/bodies/mod.ts';
+import { brokerRequests, halvesOf, isSystemGroup, isSystemTopic } from '../../../protocol/mod.ts';
+import { type Log, type Slices, visitInSlices } from '../../../runtime/mod.ts';
+import type { ReplicaStore } from '../../../store/mod.ts';
+import type { PolledTables } from '../../storing/journal/tables.ts';
+import { isShared } from '../log-comparison.ts';
 import { type PolledMaster, requireFollowed, runFor } from './master-tables.ts';
 
 /** A slice of this many entries is about a millisecond of work. */

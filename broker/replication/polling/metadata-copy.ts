@@ -11,13 +11,13 @@ import {
   haRuntimeInfo,
   requestModeTable,
   topicConfigTable,
-} from '../../protocol/bodies/mod.ts';
-import { brokerRequests, POP_JOURNAL_TOPIC, REVIVE_GROUP } from '../../protocol/mod.ts';
-import { RemoteRefusal, type TypedRow } from '../../remoting/mod.ts';
-import { type Address, formatAddress, type Timer } from '../../runtime/mod.ts';
-import { TIMERS_KEY } from '../storing/journal/tables.ts';
+} from '../../../protocol/bodies/mod.ts';
+import { brokerRequests, POP_JOURNAL_TOPIC, REVIVE_GROUP } from '../../../protocol/mod.ts';
+import { RemoteRefusal, type TypedRow } from '../../../remoting/mod.ts';
+import { type Address, formatAddress, type Timer } from '../../../runtime/mod.ts';
+import { TIMERS_KEY } from '../../storing/journal/tables.ts';
+import { reasonOf } from '../link.ts';
 import { CopiedTables, type CopyParts } from './copied-tables.ts';
-import { reasonOf } from './link.ts';
 import {
   fetchPages,
   type PolledMaster,

@@ -3,11 +3,11 @@
  * its group. Readers of these messages wait meanwhile, as they do for a damaged record of the log. A
  * slave copies from its master instead (`replication/compacted-copy.ts`).
  */
-import { DiskError } from '../../runtime/mod.ts';
-import { StoreError } from '../../store/mod.ts';
+import { DiskError } from '../../../runtime/mod.ts';
+import { StoreError } from '../../../store/mod.ts';
+import { requireExpected } from '../members.ts';
+import type { Replication } from '../replication.ts';
 import { askForOffer } from './compacted-copy.ts';
-import { requireExpected } from './members.ts';
-import type { Replication } from './replication.ts';
 import { askForRecord } from './record-source.ts';
 
 /** How often to try an unreachable broker while readers wait. Attempts are about a second apart. */

@@ -1,5 +1,6 @@
 /** The table of all routes that need a role. Each action has a route that returns its preview. */
 
+import { name, strict } from '../admin/shapes/mod.ts';
 import type { Action, Plan } from './actions/action.ts';
 import { brokerActions } from './actions/broker-actions.ts';
 import { grantActions } from './actions/grant-actions.ts';
@@ -13,7 +14,6 @@ import { userActions } from './actions/user-actions.ts';
 import { auditRecords } from './api/answers/cluster.ts';
 import { job, preview } from './api/answers/messages.ts';
 import { ApiError } from './api/api-error.ts';
-import { name, strict } from './api/shapes.ts';
 import type { Audit } from './login/audit.ts';
 import { authorize } from './routes/authorize.ts';
 import { clusterRoutes } from './routes/cluster-routes.ts';

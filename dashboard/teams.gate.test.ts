@@ -1,6 +1,7 @@
 /** Team A names what team B has, in every field of every route of the dashboard, with every role. */
 
 import { expect, test, vi } from 'vitest';
+import { findMismatch } from '../admin/shapes/mod.ts';
 import { retryTopic, TRACE_TOPIC } from '../protocol/mod.ts';
 import {
   fieldsOf,
@@ -27,7 +28,6 @@ import { byLevel } from '../test/levels/level.ts';
 import { Jobs } from './actions/jobs.ts';
 import { apiErrorOf } from './api/api-error.ts';
 import { ROLES } from './api/roles.ts';
-import { findMismatch } from './api/shapes.ts';
 import { Audit } from './login/audit.ts';
 import { type Grant, Person } from './login/person.ts';
 import { allRoutes } from './mod.ts';

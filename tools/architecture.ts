@@ -151,7 +151,7 @@ export const packages: Readonly<Record<string, readonly string[]>> = {
   'prom-client': ['metrics/exposition.ts', 'metrics/event-loop-delay.ts'],
   '@kubernetes/client-node': ['operator/kube/'],
   '@marcbachmann/cel-js': ['manifest/schema/cel.ts'],
-  typebox: ['manifest/', 'dashboard/'],
+  typebox: ['manifest/', 'admin/', 'dashboard/'],
   yaml: ['config/yaml/', 'manifest/', 'operator/', 'cli/', 'dashboard/'],
   fastify: ['dashboard/http/'],
   '@fastify/cookie': ['dashboard/http/'],

@@ -252,6 +252,7 @@ export const inside: Readonly<Record<string, Layering>> = {
     mayImport: {
       'connection.ts': [],
       'admin-error.ts': [],
+      shapes: [],
       brokers: ['connection.ts', 'admin-error.ts'],
       topics: ['connection.ts', 'admin-error.ts', 'brokers'],
       delayed: ['connection.ts', 'brokers'],
@@ -280,7 +281,7 @@ export const inside: Readonly<Record<string, Layering>> = {
       ['groups', 'transactions', 'survey', 'producers'],
       ['topics', 'delayed', 'users', 'sites'],
       ['brokers'],
-      ['connection.ts', 'admin-error.ts'],
+      ['connection.ts', 'admin-error.ts', 'shapes'],
     ],
   },
 };

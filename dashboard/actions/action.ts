@@ -4,9 +4,9 @@
  */
 import type { TObject } from 'typebox';
 import type { Finding } from '../../admin/mod.ts';
+import type { Shape } from '../../admin/shapes/mod.ts';
 import type { change, job } from '../api/answers/messages.ts';
 import type { Role, TopicUse } from '../api/roles.ts';
-import type { Shape } from '../api/shapes.ts';
 import type { Call } from '../routes/route.ts';
 import type { ManagedObject } from '../state/managed.ts';
 

@@ -1,8 +1,8 @@
 /** Changes the master of a broker group, and the settings of brokers. */
 import * as admin from '../../admin/mod.ts';
+import { name, optional, strict, text, whole } from '../../admin/shapes/mod.ts';
 import { shownValue } from '../../config/mod.ts';
 import { ApiError } from '../api/api-error.ts';
-import { name, optional, strict, text, whole } from '../api/shapes.ts';
 import { action, changeOf } from './action.ts';
 import { commandLine } from './command-line.ts';
 import { note } from './notes.ts';

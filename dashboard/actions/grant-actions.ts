@@ -1,9 +1,9 @@
 /** Grants another tenant access to a topic, and revokes that access. */
 import { GRANT_ACTIONS, ownsName } from '../../access/mod.ts';
 import { changeUsers } from '../../admin/mod.ts';
+import { list, name, oneOf, strict } from '../../admin/shapes/mod.ts';
 import type { Grant } from '../../protocol/bodies/mod.ts';
 import { ApiError } from '../api/api-error.ts';
-import { list, name, oneOf, strict } from '../api/shapes.ts';
 import { mastersFor } from '../routes/administered-users.ts';
 import type { Call } from '../routes/route.ts';
 import { action, changeOf, type Plan } from './action.ts';

@@ -1,8 +1,8 @@
 /** Creates, changes and deletes consumer groups. */
 import * as admin from '../../admin/mod.ts';
+import { flag, name, optional, strict, text, whole } from '../../admin/shapes/mod.ts';
 import { isSystemGroup, requireGroupName, retryTopic } from '../../protocol/mod.ts';
 import { ApiError } from '../api/api-error.ts';
-import { flag, name, optional, strict, text, whole } from '../api/shapes.ts';
 import { action, type Change, changesOf } from './action.ts';
 import { commandLine } from './command-line.ts';
 import { noteDelayedRetries } from './delayed-retries.ts';

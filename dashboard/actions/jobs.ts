@@ -6,11 +6,12 @@
  * Bounds, for each person: `PLANS_MAX` plans and `JOBS_MAX` jobs. Beyond these limits, the person's
  * oldest plan or oldest finished job is dropped.
  */
+
+import type { Shape } from '../../admin/shapes/mod.ts';
 import { formatYaml } from '../../config/yaml/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import type * as answers from '../api/answers/messages.ts';
 import { ApiError, apiErrorOf } from '../api/api-error.ts';
-import type { Shape } from '../api/shapes.ts';
 import type { Call } from '../routes/route.ts';
 import { type ManagedObject, nameOfObject } from '../state/managed.ts';
 import type { Plan, Progress } from './action.ts';

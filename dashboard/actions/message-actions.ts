@@ -2,11 +2,20 @@
 
 import Type from 'typebox';
 import * as admin from '../../admin/mod.ts';
+import {
+  dictionary,
+  list,
+  name,
+  oneOf,
+  optional,
+  strict,
+  text,
+  whole,
+} from '../../admin/shapes/mod.ts';
 import { showQueue } from '../../client/mod.ts';
 import { PROPERTY } from '../../protocol/mod.ts';
 import { ApiError } from '../api/api-error.ts';
 import type { TopicUse } from '../api/roles.ts';
-import { dictionary, list, name, oneOf, optional, strict, text, whole } from '../api/shapes.ts';
 import { placeFields, requireMessage } from '../routes/message-place.ts';
 import type { Call } from '../routes/route.ts';
 import { action, type Progress } from './action.ts';

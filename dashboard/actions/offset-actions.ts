@@ -1,9 +1,9 @@
 /** Resets the offsets of a consumer group, and undoes such a reset. */
 import Type from 'typebox';
 import * as admin from '../../admin/mod.ts';
+import { list, name, oneOf, strict, whole } from '../../admin/shapes/mod.ts';
 import { isRetryTopic } from '../../protocol/mod.ts';
 import { ApiError } from '../api/api-error.ts';
-import { list, name, oneOf, strict, whole } from '../api/shapes.ts';
 import type { Call } from '../routes/route.ts';
 import { action, type Plan } from './action.ts';
 import { commandLine } from './command-line.ts';

@@ -1,9 +1,18 @@
 /** Creates, changes and deletes topics. */
 import * as admin from '../../admin/mod.ts';
+import {
+  flag,
+  name,
+  object,
+  oneOf,
+  optional,
+  type Shape,
+  strict,
+  whole,
+} from '../../admin/shapes/mod.ts';
 import type { TopicDetails } from '../../client/mod.ts';
 import { requireTopicName } from '../../protocol/mod.ts';
 import { ApiError } from '../api/api-error.ts';
-import { flag, name, object, oneOf, optional, type Shape, strict, whole } from '../api/shapes.ts';
 import type { Call } from '../routes/route.ts';
 import { action, changesOf } from './action.ts';
 import { commandLine } from './command-line.ts';

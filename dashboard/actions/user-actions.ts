@@ -1,8 +1,8 @@
 /** Changes the users of the brokers and their rules, on every master that has the user. */
 import Type from 'typebox';
 import * as admin from '../../admin/mod.ts';
+import { flag, list, name, oneOf, optional, type Shape, strict } from '../../admin/shapes/mod.ts';
 import { ApiError } from '../api/api-error.ts';
-import { flag, list, name, oneOf, optional, type Shape, strict } from '../api/shapes.ts';
 import { mastersFor, readRules, readUsers } from '../routes/administered-users.ts';
 import type { Call } from '../routes/route.ts';
 import { action, changeOf, changesOf, type Plan } from './action.ts';

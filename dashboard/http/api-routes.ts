@@ -1,9 +1,9 @@
 /** Serves the table of routes. Every request passes the same checks: login, read-only, input, role. */
 import { Readable } from 'node:stream';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { findMismatch } from '../../admin/shapes/mod.ts';
 import type { Clock, Runtime } from '../../runtime/mod.ts';
 import { ApiError, apiErrorOf } from '../api/api-error.ts';
-import { findMismatch } from '../api/shapes.ts';
 import type { Audit } from '../login/audit.ts';
 import type { Person } from '../login/person.ts';
 import { authorize } from '../routes/authorize.ts';

@@ -1,9 +1,9 @@
 /** The routes that need no role: the state of the session, login and logout. */
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { findMismatch, type Shape } from '../../admin/shapes/mod.ts';
 import type { Log } from '../../runtime/mod.ts';
 import type { session } from '../api/answers/cluster.ts';
 import { ApiError, messageOf } from '../api/api-error.ts';
-import { findMismatch, type Shape } from '../api/shapes.ts';
 import { type DashboardConfig, hasLogin } from '../config.ts';
 import type { Accounts } from '../login/accounts.ts';
 import type { Audit } from '../login/audit.ts';

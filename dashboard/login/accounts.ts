@@ -1,11 +1,11 @@
 /** The accounts with passwords, and the mapping from an OIDC provider's claims to roles. */
 import { createHash, timingSafeEqual } from 'node:crypto';
 import Type from 'typebox';
+import { findMismatch, list, oneOf, optional, strict } from '../../admin/shapes/mod.ts';
 import { fitsHash, isPasswordHash } from '../../config/mod.ts';
 import { describeYamlError, parseYaml } from '../../config/yaml/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import { ROLES } from '../api/roles.ts';
-import { findMismatch, list, oneOf, optional, strict } from '../api/shapes.ts';
 import type { DashboardConfig } from '../config.ts';
 import { parseSecret, WatchedFile, WrongContents } from '../watched-file.ts';
 import type { Grant } from './person.ts';

@@ -1,9 +1,9 @@
 /** The routes for the cluster as a whole: overview, charts, search, settings and users. */
 
+import { described, name, oneOf, optional, strict } from '../../admin/shapes/mod.ts';
 import { shownValue } from '../../config/mod.ts';
 import * as answers from '../api/answers/cluster.ts';
 import { ApiError } from '../api/api-error.ts';
-import { described, name, oneOf, optional, strict } from '../api/shapes.ts';
 import { readRules, readUsers } from './administered-users.ts';
 import { searchNames } from './name-search.ts';
 import { overviewEvents, overviewOf } from './overview.ts';

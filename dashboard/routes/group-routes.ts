@@ -1,8 +1,8 @@
 /** The routes for consumer groups. */
 import { describeMembers, type GroupRow, versionName } from '../../admin/mod.ts';
+import { name, oneOf, optional, strict } from '../../admin/shapes/mod.ts';
 import * as answers from '../api/answers/clients.ts';
 import { groupRow, pageOf } from '../api/answers/cluster.ts';
-import { name, oneOf, optional, strict } from '../api/shapes.ts';
 import { nameOfObject } from '../state/managed.ts';
 import { GROUP_COLUMNS } from '../state/snapshot.ts';
 import { pageFields, pageQueryOf } from './paging.ts';

@@ -2,11 +2,19 @@
 
 import Type from 'typebox';
 import { type Gap, readAllMessages, scanMessages } from '../../admin/mod.ts';
+import {
+  described,
+  name,
+  object,
+  oneOf,
+  optional,
+  type Shape,
+  whole,
+} from '../../admin/shapes/mod.ts';
 import type { ReceivedMessage } from '../../client/mod.ts';
 import { requireTopicName } from '../../protocol/mod.ts';
 import type { messageSummary } from '../api/answers/messages.ts';
 import { ApiError } from '../api/api-error.ts';
-import { described, name, object, oneOf, optional, type Shape, whole } from '../api/shapes.ts';
 import { previewOf } from '../bodies/body-views.ts';
 import { gather, liveMasters } from '../state/masters.ts';
 import type { Call } from './route.ts';

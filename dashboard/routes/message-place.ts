@@ -1,7 +1,8 @@
 /** The location of a stored message, which identifies it in the API and in the page's URLs. */
+
+import { name, object, type Shape, whole } from '../../admin/shapes/mod.ts';
 import type { ReceivedMessage } from '../../client/mod.ts';
 import { ApiError } from '../api/api-error.ts';
-import { name, object, type Shape, whole } from '../api/shapes.ts';
 import { liveMasters } from '../state/masters.ts';
 import type { Call } from './route.ts';
 

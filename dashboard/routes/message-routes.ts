@@ -1,8 +1,8 @@
 /** The routes for stored messages: lists, search, one message and its life, dead letters, exports. */
 import { failuresOf, originOf, withPlainBody } from '../../admin/mod.ts';
+import { name, oneOf, optional, strict, text } from '../../admin/shapes/mod.ts';
 import { deadLetterTopic, PROPERTY } from '../../protocol/mod.ts';
 import * as answers from '../api/answers/messages.ts';
-import { name, oneOf, optional, strict, text } from '../api/shapes.ts';
 import { viewOf } from '../bodies/body-views.ts';
 import { EXPORT_FORMATS } from '../bodies/export-formats.ts';
 import { liveMasters } from '../state/masters.ts';

@@ -10,6 +10,7 @@ import {
   type TopicRow,
   withPlainBody,
 } from '../../admin/mod.ts';
+import type { Shape } from '../../admin/shapes/mod.ts';
 import {
   NetworkError,
   type ReceivedMessage,
@@ -19,7 +20,6 @@ import {
 import { HALF_TOPIC, responseCodes, SCHEDULE_TOPIC, TIMER_TOPIC } from '../../protocol/mod.ts';
 import type { messageHits } from '../api/answers/messages.ts';
 import { ApiError } from '../api/api-error.ts';
-import type { Shape } from '../api/shapes.ts';
 import { type LiveMasters, liveMasters } from '../state/masters.ts';
 import { type MessageSummary, summaryOf } from './message-lists.ts';
 import type { Call } from './route.ts';

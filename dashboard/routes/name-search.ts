@@ -1,6 +1,7 @@
 /** Finds topics, groups, brokers and group members by a part of their names. */
+
+import type { Shape } from '../../admin/shapes/mod.ts';
 import type { searchHits } from '../api/answers/cluster.ts';
-import type { Shape } from '../api/shapes.ts';
 import { gather, liveMasters } from '../state/masters.ts';
 import type { Call } from './route.ts';
 

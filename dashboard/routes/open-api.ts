@@ -1,8 +1,8 @@
 /** The OpenAPI description of the HTTP API, derived from the table of routes. */
 import type { TSchema } from 'typebox';
+import { name, object, oneOf, strict, text } from '../../admin/shapes/mod.ts';
 import { session } from '../api/answers/cluster.ts';
 import { STATUS_OF_CODE } from '../api/api-error.ts';
-import { name, object, oneOf, strict, text } from '../api/shapes.ts';
 import { pathFieldsOf, type Route } from './route.ts';
 
 export const loginInput = strict({ name, password: name });

@@ -1,7 +1,7 @@
 /** The overview page and its stream of updates. Both are served from the collector's memory. */
 import { type BrokerGroup, type Finding, findTableProblems } from '../../admin/mod.ts';
+import type { Shape } from '../../admin/shapes/mod.ts';
 import type * as answers from '../api/answers/cluster.ts';
-import type { Shape } from '../api/shapes.ts';
 import type { Grant, Person } from '../login/person.ts';
 import { type ClusterState, ratesOf } from '../state/collector.ts';
 import { totalsOf } from '../state/tenant-totals.ts';

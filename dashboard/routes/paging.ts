@@ -1,5 +1,5 @@
 /** The fields with which a request selects one page of a list. */
-import { oneOf, optional, text, whole } from '../api/shapes.ts';
+import { oneOf, optional, text, whole } from '../../admin/shapes/mod.ts';
 import type { PageQuery } from '../state/catalog.ts';
 
 const ROWS = 50;

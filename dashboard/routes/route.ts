@@ -5,8 +5,8 @@
 
 import type { TObject, TSchema } from 'typebox';
 import type { Connection, Gap } from '../../admin/mod.ts';
+import type { Shape } from '../../admin/shapes/mod.ts';
 import type { Role, TopicUse } from '../api/roles.ts';
-import type { Shape } from '../api/shapes.ts';
 import type { DashboardConfig } from '../config.ts';
 import type { AuditEvent } from '../login/audit.ts';
 import type { Person } from '../login/person.ts';

@@ -1,7 +1,8 @@
 /** The route for tenants. */
+
+import { strict } from '../../admin/shapes/mod.ts';
 import { DEFAULT_USERS_MAX, TENANT_LIMIT_NAMES } from '../../protocol/bodies/mod.ts';
 import * as answers from '../api/answers/cluster.ts';
-import { strict } from '../api/shapes.ts';
 import { gapsOf, type Route, route } from './route.ts';
 
 export const tenantRoutes: readonly Route[] = [

@@ -1,10 +1,10 @@
 /** The routes for topics and producers. */
 import { cleanupOf, listProducers, liteExpirationOf, versionName } from '../../admin/mod.ts';
+import { name, oneOf, optional, strict, text } from '../../admin/shapes/mod.ts';
 import { requireTopicName } from '../../protocol/mod.ts';
 import * as answers from '../api/answers/clients.ts';
 import { pageOf, topicRow } from '../api/answers/cluster.ts';
 import { ApiError } from '../api/api-error.ts';
-import { name, oneOf, optional, strict, text } from '../api/shapes.ts';
 import { nameOfObject } from '../state/managed.ts';
 import { gather, liveMasters } from '../state/masters.ts';
 import { TOPIC_COLUMNS } from '../state/snapshot.ts';

@@ -1,7 +1,8 @@
 /** The routes for messages that are not in their topic yet: delayed messages and open transactions. */
+
+import { name, oneOf, optional, strict } from '../../admin/shapes/mod.ts';
 import { isRetryTopic, reviveTopic } from '../../protocol/mod.ts';
 import * as answers from '../api/answers/messages.ts';
-import { name, oneOf, optional, strict } from '../api/shapes.ts';
 import { auditTopics } from './audited-reads.ts';
 import { gapsOf, type Route, route } from './route.ts';
 

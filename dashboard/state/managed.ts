@@ -3,8 +3,8 @@
  * undo changes to these objects. The file contains JSON or, for a long list, gzipped JSON in base64.
  */
 import { gunzipSync } from 'node:zlib';
+import { dictionary, findMismatch, object, type Shape, text } from '../../admin/shapes/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
-import { dictionary, findMismatch, object, type Shape, text } from '../api/shapes.ts';
 import { WatchedFile, WrongContents } from '../watched-file.ts';
 
 /** Maps the name that clients use to the `namespace/name` of the Kubernetes object. */

@@ -1,8 +1,9 @@
 /** The types of the API's answers, derived from the schemas of the server. */
+
+import type { Shape } from '../../admin/shapes/mod.ts';
 import type * as clients from '../api/answers/clients.ts';
 import type * as cluster from '../api/answers/cluster.ts';
 import type * as messages from '../api/answers/messages.ts';
-import type { Shape } from '../api/shapes.ts';
 
 export type Session = Shape<typeof cluster.session>;
 export type Overview = Shape<typeof cluster.overview>;

@@ -9,7 +9,7 @@ import {
   optional,
   orNull,
   text,
-} from '../shapes.ts';
+} from '../../../admin/shapes/mod.ts';
 import { figure, findingFields, gaps, groupRow, queue, topicRow } from './cluster.ts';
 
 /** The Kubernetes object that defines the topic or group, such as `topic/orders`. */

@@ -1,7 +1,6 @@
 /** The answers about a cluster as a whole. Times are milliseconds since 1970. Null means unknown. */
 
 import Type, { type TSchema } from 'typebox';
-import { ROLES } from '../roles.ts';
 import {
   dictionary,
   flag,
@@ -12,7 +11,8 @@ import {
   optional,
   orNull,
   text,
-} from '../shapes.ts';
+} from '../../../admin/shapes/mod.ts';
+import { ROLES } from '../roles.ts';
 
 export const figure = orNull(number);
 export const queue = { topic: text, brokerName: text, queueId: number };

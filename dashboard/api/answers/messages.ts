@@ -1,5 +1,14 @@
 /** The answers about messages, and about actions. */
-import { dictionary, flag, list, number, object, oneOf, orNull, text } from '../shapes.ts';
+import {
+  dictionary,
+  flag,
+  list,
+  number,
+  object,
+  oneOf,
+  orNull,
+  text,
+} from '../../../admin/shapes/mod.ts';
 import { figure, finding, gaps, queue } from './cluster.ts';
 
 export const BODY_FORMATS = ['json', 'text', 'gb18030', 'protobuf', 'msgpack', 'hex'] as const;

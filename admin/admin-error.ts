@@ -9,6 +9,12 @@
 export type AdminErrorCode =
   /** No such cluster, broker, queue, member, dead letter or trace topic. */
   | 'NotFound'
+  /** The user has no such rule. `names` holds the user's name. */
+  | 'RuleNotFound'
+  /** The state of the cluster does not allow the operation, and there is no advice. */
+  | 'Conflict'
+  /** The person in the dashboard lacks a role. */
+  | 'Forbidden'
   /** None of the selected brokers is a master. */
   | 'NoMaster'
   /** There are several clusters, and the caller must choose one. `names` lists them. */

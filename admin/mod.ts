@@ -197,7 +197,9 @@ export { cleanupOf, liteExpirationOf, MESSAGE_TYPES } from './topics/attributes.
 export {
   applyTopicDeletion,
   createTopic,
+  PERMISSIONS,
   previewTopicDeletion,
+  showPermission,
   type TopicChange,
   type TopicDeletionPreview,
   type TopicSettings,

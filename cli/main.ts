@@ -24,7 +24,10 @@ async function runCommand(words: readonly string[]): Promise<void> {
   if (line !== undefined) return startRole(line);
   process.stdout.on('error', endOnBrokenPipe);
   const { kubectlPlugin, program } = await import('./program.ts');
-  await (isPlugin ? kubectlPlugin() : program()).parseAsync(words, { from: 'user' });
+  const admin = words.includes('admin') ? await import('./admin/commands.ts') : undefined;
+  await (isPlugin ? kubectlPlugin() : program(admin?.adminCommands)).parseAsync(words, {
+    from: 'user',
+  });
 }
 
 try {

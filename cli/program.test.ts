@@ -1,6 +1,7 @@
 import { type Command, CommanderError } from 'commander';
 import { expect, test } from 'vitest';
 import { exitCodes, exitNameOf, ownVersion } from '../command/mod.ts';
+import { adminCommands } from './admin/commands.ts';
 import { program } from './program.ts';
 
 /** Every command with the words to type for it. */
@@ -11,7 +12,7 @@ function commandsBelow(command: Command, words: readonly string[] = []): [string
   });
 }
 
-const all = commandsBelow(program());
+const all = commandsBelow(program(adminCommands));
 /** Internal commands have no page. */
 const shown = all.filter(([words]) => words !== 'supervise');
 
@@ -22,7 +23,7 @@ async function run(words: string) {
     writeOut: (text: string) => printed.push(text),
     writeErr: (text: string) => printed.push(text),
   };
-  const gantry = program();
+  const gantry = program(adminCommands);
   for (const command of [gantry, ...commandsBelow(gantry).map(([, below]) => below)]) {
     command.configureOutput(quiet).exitOverride();
   }

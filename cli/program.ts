@@ -1,7 +1,8 @@
 /** The commands of `gantry`. The code of a command is loaded only when it runs. */
 import { Command, Option, type ParseOptionsResult } from 'commander';
 import { DEFAULT_NAME_SERVER, DEFAULT_STATE, ownVersion, PLUGIN } from '../command/mod.ts';
-import { addAdmin } from './admin/commands.ts';
+import { addAdmin } from './admin/admin-command.ts';
+import type { CommandTable } from './admin/command-table.ts';
 import { addBackups } from './backup-commands.ts';
 import { addKubernetes, KUBERNETES_DOC } from './kubernetes/commands.ts';
 import { addMigrate } from './migrate/commands.ts';
@@ -24,7 +25,8 @@ class Gantry extends Command {
   }
 }
 
-export function program(): Command {
+/** `adminCommands` take long to load, so a command line that cannot need them leaves them out. */
+export function program(adminCommands: CommandTable = {}): Command {
   const gantry = new Gantry('gantry')
     .description("A messaging cluster that speaks Apache RocketMQ 5's protocols.")
     .version(ownVersion(), '-v, --version')
@@ -39,7 +41,7 @@ export function program(): Command {
   addPods(gantry);
   addStores(gantry);
   addBackups(gantry, outputOption());
-  addAdmin(gantry);
+  addAdmin(gantry, adminCommands);
   addMigrate(gantry, outputOption());
   addKubernetes(gantry.command('kubernetes').description(KUBERNETES_DOC));
   gantry

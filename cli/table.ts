@@ -1,10 +1,11 @@
 /** Prints rows as a table for people, or as JSON for programs. Cells are escaped. */
 import stringWidth from 'string-width';
+import type { Columns } from '../admin/operations/mod.ts';
 import { showText } from '../runtime/mod.ts';
 import type { OutputForm } from './output.ts';
 
-/** Maps each column heading to the function that formats its cells. */
-export type Columns<Row> = Readonly<Record<string, (row: Row) => string>>;
+/** How many rows a list shows without `--count`. */
+export const DEFAULT_ROWS = 20;
 
 type Cells = readonly string[];
 

@@ -17,6 +17,7 @@ export {
   type TenantUse,
 } from '../protocol/bodies/mod.ts';
 export { roleCredentials } from '../protocol/mod.ts';
+export { NEW_TOPIC } from './admin/admin.ts';
 export type {
   ConnectedProducer,
   DirectConsumption,

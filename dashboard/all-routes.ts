@@ -1,16 +1,9 @@
-/** The table of all routes that need a role. Each action has a route that returns its preview. */
+/** The table of all routes that need a role. Each operation has a route that returns its preview. */
 
+import { actionInputOf, note, type Operation, operations } from '../admin/operations/mod.ts';
 import { name, strict } from '../admin/shapes/mod.ts';
-import type { Action, Plan } from './actions/action.ts';
-import { brokerActions } from './actions/broker-actions.ts';
-import { grantActions } from './actions/grant-actions.ts';
-import { groupActions } from './actions/group-actions.ts';
 import type { Jobs } from './actions/jobs.ts';
-import { messageActions } from './actions/message-actions.ts';
-import { note } from './actions/notes.ts';
-import { offsetActions } from './actions/offset-actions.ts';
-import { topicActions } from './actions/topic-actions.ts';
-import { userActions } from './actions/user-actions.ts';
+import { type Plan, planOf } from './actions/plan.ts';
 import { auditRecords } from './api/answers/cluster.ts';
 import { job, preview } from './api/answers/messages.ts';
 import { ApiError } from './api/api-error.ts';
@@ -24,16 +17,6 @@ import { tenantRoutes } from './routes/tenant-routes.ts';
 import { topicRoutes } from './routes/topic-routes.ts';
 import { waitingRoutes } from './routes/waiting-routes.ts';
 import { liveMasters, withKnownBrokers } from './state/masters.ts';
-
-const actions: Readonly<Record<string, Action>> = {
-  ...topicActions,
-  ...groupActions,
-  ...offsetActions,
-  ...messageActions,
-  ...brokerActions,
-  ...userActions,
-  ...grantActions,
-};
 
 interface Parts {
   readonly jobs: Jobs;
@@ -60,7 +43,7 @@ export function allRoutes(parts: () => Parts): readonly Route[] {
       answer: auditRecords,
       run: () => ({ records: parts().audit.recent }),
     }),
-    ...Object.entries(actions).map(([title, row]) => previewRoute(title, row, parts)),
+    ...Object.entries(operations).map(([action, row]) => previewRoute(action, row, parts)),
     route({
       ...ofJob,
       method: 'POST',
@@ -85,10 +68,14 @@ export function allRoutes(parts: () => Parts): readonly Route[] {
   ];
 }
 
-function previewRoute(action: string, row: Action, parts: () => Parts): Route {
-  const { isLocal = false, plan, secrets = [], ...rest } = row;
+function previewRoute(action: string, row: Operation, parts: () => Parts): Route {
+  const { role, isClusterWide, isForTenants, granted, isLocal = false, secrets = [] } = row;
   return route({
-    ...rest,
+    role,
+    isClusterWide,
+    isForTenants,
+    granted,
+    input: actionInputOf(row.input),
     method: 'POST',
     path: `/actions/${action}`,
     doc: `Preview: ${row.doc}`,
@@ -101,12 +88,12 @@ function previewRoute(action: string, row: Action, parts: () => Parts): Route {
       const connection = withKnownBrokers(call.connection, () => topology);
       const summaries = call.summaries.withBrokersOf(connection);
       const replan = async (): Promise<Plan> => {
-        if (isLocal) return plan(call, input as never);
+        if (isLocal) return planOf(row, call, input);
         topology = call.collector.topology;
         const brokers = liveMasters(connection, topology)
           .gaps.map(({ brokerName }) => brokerName)
           .join(', ');
-        const made = await plan({ ...call, connection, summaries }, input as never);
+        const made = await planOf(row, { ...call, connection, summaries }, input);
         const missed = brokers === '' ? [] : [note('brokersMissed', { brokers })];
         return { ...made, notes: [...missed, ...(made.notes ?? [])] };
       };

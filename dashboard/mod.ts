@@ -1,4 +1,3 @@
-export { groupActions } from './actions/group-actions.ts';
 export { allRoutes } from './all-routes.ts';
 export { openCluster } from './cluster-access.ts';
 export { type DashboardConfig, dashboardSchema } from './config.ts';

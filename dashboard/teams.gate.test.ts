@@ -435,7 +435,7 @@ test('a message with the id and origin of one of team B has the life of any othe
 test("many previews and jobs of one person push out only that person's own", () =>
   withTeams(true, async (teams) => {
     const jobs = new Jobs(teams.cluster.plain);
-    const plan = { command: '', apply: () => Promise.resolve({}) };
+    const plan = { command: '', apply: () => Promise.resolve([]) };
     const replan = () => Promise.resolve(plan);
     const intent = { action: 'none', input: {}, isLocal: true, authorize: () => undefined, replan };
     const preview = (call: Call) => jobs.preview(call, intent, plan).id ?? '';

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { type FindingRow, problemTexts, verdictTexts } from '../admin/mod.ts';
-import { noteTexts } from './actions/notes.ts';
+import { noteTexts } from '../admin/operations/mod.ts';
 import { CHINESE } from './web/texts/chinese.ts';
 import { CHINESE_NOTES } from './web/texts/chinese-notes.ts';
 import { CHINESE_PROBLEMS } from './web/texts/chinese-problems.ts';

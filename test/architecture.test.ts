@@ -35,7 +35,7 @@ test.each([
   ],
   [
     // These clients decompress by default. Only commands use the first file and the third.
-    /\b(?:DirectAdmin|BrokerInspector|UserAdmin|MessageSearch|Reader|Consumer|TransactionProducer)\.start\(/,
+    /\b(?:DirectAdmin|MessageSearch|Reader|Consumer|TransactionProducer)\.start\(/,
     [
       'admin/bench/load.ts',
       'admin/connection.ts',

@@ -1,12 +1,8 @@
 /** What a grant opens, and what its owner cannot take away. */
 
 import { expect, test } from 'vitest';
-import { createGroup } from '../cli/admin/groups/changes.ts';
 import { describeGroup } from '../cli/admin/groups/description.ts';
-import { resetGroup } from '../cli/admin/groups/offset-reset.ts';
 import { listMessages } from '../cli/admin/messages/list.ts';
-import { deleteTopic } from '../cli/admin/topics/changes.ts';
-import { grant, revoke } from '../cli/admin/users/tenants.ts';
 import { type Credentials, nameServerRequests, responseCodes } from '../protocol/mod.ts';
 import { codeOf } from '../simulation/clusters/proxied-cluster.ts';
 import { NAME_SERVER } from '../simulation/clusters/specs.ts';
@@ -15,6 +11,7 @@ import { ADMIN } from './cluster/spec.ts';
 import type { ClosedCluster } from './fakes/closed-cluster.ts';
 import { withClosedCluster } from './fakes/closed-cluster.ts';
 import { FakeInvocation } from './fakes/invocation.ts';
+import { createGroup, deleteTopic, resetGroup, runCommand } from './fakes/operation-commands.ts';
 
 const GRANT = { tenant: 'bank', topic: 'shop-orders' };
 const READS = ['PULL_MESSAGE', 'PULL_MESSAGE', 'ReceiveMessage'];
@@ -78,17 +75,19 @@ test('whatever the owner does, a consumer loses only the messages of that topic'
     await it.users.putTenant(it.master, 'shop', { prefixes: ['shop'] });
     const lead = await it.addTenant('bank');
     await it.send(ADMIN, topic);
-    await grant(at, { ...GRANT, actions: 'Sub' });
+    await runCommand(at, 'tenant grant', { ...GRANT, actions: 'Sub' });
     const app = await it.addUser('app', `Allow Sub Topic:${topic}`, 'Allow Sub Group:bank');
     await it.users.updateUser(it.master, 'app', { tenant: 'bank' });
     expect(await refusedCalls(it, app, topic)).toEqual([]);
     expect(new Set(await refusedCalls(it, lead, 'shop-other')).size).toBe(11);
     for (const change of [
-      ...['Pub', 'Get', 'Pub,Get'].map((actions) => () => grant(at, { ...GRANT, actions })),
-      () => revoke(at, GRANT),
+      ...['Pub', 'Get', 'Pub,Get'].map(
+        (actions) => () => runCommand(at, 'tenant grant', { ...GRANT, actions }),
+      ),
+      () => runCommand(at, 'tenant revoke', GRANT),
       () => deleteTopic(at, topic, {}).then(() => it.users.deleteTenant(it.master, 'shop')),
     ]) {
-      await grant(at, { ...GRANT, actions: 'Sub' });
+      await runCommand(at, 'tenant grant', { ...GRANT, actions: 'Sub' });
       await change();
       await it.sleep(11_000);
       for (const who of [lead, app]) expect(await refusedCalls(it, who, topic)).toEqual(READS);
@@ -105,7 +104,7 @@ test('a grant opens the same to commands as to people of the dashboard', () =>
     for (const group of ['bank', 'shop']) await createGroup(terminalOf(it), group, {});
     await it.sleep(1000);
     for (const actions of ['Sub', 'Get', 'Pub', 'Pub,Get', 'Pub,Sub', 'Sub,Get', 'Pub,Sub,Get']) {
-      await grant(terminalOf(it), { ...GRANT, actions });
+      await runCommand(terminalOf(it), 'tenant grant', { ...GRANT, actions });
       const reset = resetGroup(at, 'bank', { topic, to: 'first' }, () => Promise.resolve());
       expect(await succeeds(reset), actions).toBe(actions.includes('Sub'));
       expect(await succeeds(listMessages(at, { topic })), actions).toBe(actions !== 'Pub');

@@ -2,12 +2,8 @@
 
 import { expect, test } from 'vitest';
 import { formatPerson } from '../access/mod.ts';
-import type { CommandRow, Consent } from '../cli/admin/command-table.ts';
-import * as groups from '../cli/admin/groups/changes.ts';
-import { resetGroup } from '../cli/admin/groups/offset-reset.ts';
-import * as topics from '../cli/admin/topics/changes.ts';
+import type { Consent } from '../cli/admin/command-table.ts';
 import { showOwnLimits } from '../cli/admin/users/own-limits.ts';
-import { tenantCommands } from '../cli/admin/users/tenant-commands.ts';
 import * as users from '../cli/admin/users/users.ts';
 import {
   brokerRequests,
@@ -22,21 +18,29 @@ import { ADMIN, SERVERS } from './cluster/spec.ts';
 import type { ClosedCluster } from './fakes/closed-cluster.ts';
 import { withClosedCluster } from './fakes/closed-cluster.ts';
 import { FakeInvocation } from './fakes/invocation.ts';
+import {
+  createGroup,
+  createTopic,
+  deleteGroup,
+  deleteTopic,
+  resetGroup,
+  runCommand,
+} from './fakes/operation-commands.ts';
 
 const { SUCCESS } = responseCodes;
 const agree = () => Promise.resolve();
 const terminalOf = (it: ClosedCluster, who = ADMIN) =>
   new FakeInvocation(it.runtimeOf(who), NAME_SERVER);
 const runTenant = (name: string, at: FakeInvocation, given: object, consent: Consent = agree) =>
-  (tenantCommands[name] as CommandRow).run(at, given as never, consent);
+  runCommand(at, `tenant ${name}`, given, consent);
 const allow = (at: FakeInvocation, user: string, actions: string, resource: string) =>
-  users.putRule(at, 'Allow', { user, actions, resource });
+  runCommand(at, 'acl allow', { user, actions, resource });
 
 async function createUser(
   at: FakeInvocation,
-  options: Parameters<typeof users.create>[1],
+  options: { readonly user: string; readonly [option: string]: unknown },
 ): Promise<Credentials> {
-  await users.create(at, options);
+  await runCommand(at, 'user create', options);
   return { accessKey: options.user, secretKey: at.printed.at(-1) ?? '' };
 }
 
@@ -49,16 +53,18 @@ test('a team serves itself with commands, in all broker groups', () =>
       it,
       await createUser(platform, { user: 'lead', tenant: 'shop', tenantAdmin: true }),
     );
-    await topics.createTopic(team, 'shop%orders', {});
-    await groups.createGroup(team, 'shop%billing', {});
+    await createTopic(team, 'shop%orders', {});
+    await createGroup(team, 'shop%billing', {});
     const app = await createUser(team, { user: 'shop%app' });
     await allow(team, 'shop%app', 'Pub', 'Topic:shop%*');
     expect((await it.send(app, 'shop%orders', 'other:10911')).code).toBe(SUCCESS);
     await expect(allow(team, 'shop%app', 'Pub', 'Topic:*')).rejects.toThrow(
       'outside of tenant shop',
     );
-    await expect(topics.createTopic(team, 'orders', {})).rejects.toThrow('starts with shop%');
-    await expect(users.create(team, { user: 'shop%third' })).rejects.toThrow('may have 2 users');
+    await expect(createTopic(team, 'orders', {})).rejects.toThrow('starts with shop%');
+    await expect(runCommand(team, 'user create', { user: 'shop%third' })).rejects.toThrow(
+      'may have 2 users',
+    );
     await expect(users.showUsers(terminalOf(it, app), {})).rejects.toThrow('no permission');
     await it.sleep(5000);
     await runTenant('describe', team, { tenant: 'shop' });
@@ -70,13 +76,13 @@ test('a team serves itself with commands, in all broker groups', () =>
         Promise.reject(new Error(what)),
       ),
     ).rejects.toThrow('Take shop% from');
-    await topics.deleteTopic(team, 'shop%orders', {});
-    await groups.deleteGroup(team, 'shop%billing', {});
+    await deleteTopic(team, 'shop%orders', {});
+    await deleteGroup(team, 'shop%billing', {});
     // A route that was left over would refuse this.
-    await topics.createTopic(team, 'shop%orders', {});
+    await createTopic(team, 'shop%orders', {});
     const remove = () => runTenant('delete', platform, { tenant: 'shop' }, agree);
     await expect(remove()).rejects.toThrow('delete its users first');
-    for (const user of ['shop%app', 'lead']) await users.remove(team, { user }, agree);
+    for (const user of ['shop%app', 'lead']) await runCommand(team, 'user delete', { user }, agree);
     await remove();
   }));
 
@@ -87,7 +93,7 @@ test('each user reads its own quota and the limits and use of its tenant, and no
     await runTenant('create', platform, { tenant: 'shop', limit: { topics: 5 } });
     await runTenant('create', platform, { tenant: 'hidden', limit: { topics: 777 } });
     for (const name of ['shop%a', 'shop%b', 'hidden%c']) {
-      await topics.createTopic(platform, name, {});
+      await createTopic(platform, name, {});
     }
     await runTenant('grant', platform, { tenant: 'hidden', actions: 'Sub', topic: 'shop%a' });
     const limitsOf = async (who: Credentials) => {
@@ -119,14 +125,14 @@ test('a cluster moves into tenants while its applications send', () =>
   withClosedCluster({}, async (it) => {
     const app = await it.addUser('app', 'Allow Pub Topic:*');
     const at = terminalOf(it);
-    const join = () => users.update(at, { user: 'app', tenant: 'shop' });
+    const join = () => runCommand(at, 'user update', { user: 'app', tenant: 'shop' });
     for (const step of [
       () => runTenant('create', at, { tenant: 'shop', prefix: ['shop%', 'orders'] }),
       () => runTenant('create', at, { tenant: 'bank', prefix: ['bank%', 'bills'] }),
       () => expect(join()).rejects.toThrow('Pub on Topic:* is outside'),
       () => allow(at, 'app', 'Pub', 'Topic:orders'),
       () => allow(at, 'app', 'Pub', 'Topic:bills'),
-      () => users.removeRule(at, { user: 'app', resource: 'Topic:*' }),
+      () => runCommand(at, 'acl delete', { user: 'app', resource: 'Topic:*' }),
       () => expect(join()).rejects.toThrow('Pub on Topic:bills is outside'),
       () => runTenant('grant', at, { tenant: 'shop', actions: 'Pub', topic: 'bills' }),
       join,
@@ -166,7 +172,7 @@ test('a revoked grant ends at once, also in a group that was down', () =>
     while (!first) first = await send('other:10911').catch(() => it.sleep(1));
     expect(first.remark).toContain('outside of tenant bank');
     // The rule that has lost its grant blocks no other change.
-    await users.update(terminalOf(it), { user: 'bank', status: 'disable' });
+    await runCommand(terminalOf(it), 'user update', { user: 'bank', status: 'disable' });
   }));
 
 test('a revoked grant ends the reads of applications and tools, but not the heartbeats', () =>

@@ -19,6 +19,7 @@ import { ADMIN, SERVERS } from './cluster/spec.ts';
 import type { ClosedCluster } from './fakes/closed-cluster.ts';
 import { withClosedCluster } from './fakes/closed-cluster.ts';
 import { FakeInvocation } from './fakes/invocation.ts';
+import { runCommand } from './fakes/operation-commands.ts';
 import { byLevel } from './levels/level.ts';
 import { Scratch } from './processes/scratch.ts';
 
@@ -69,14 +70,16 @@ test('a command names the group that is down, which never admits the deleted use
     const shop = await it.addUser('shop', 'Allow Pub Topic:orders');
     const other = await it.startGroup('other');
     const terminal = terminalOf(it);
-    const remove = () => commands.remove(terminal, { user: 'shop' }, agree);
+    const remove = () => runCommand(terminal, 'user delete', { user: 'shop' }, agree);
     const forget = () => commands.forgetGroup(terminal, { group: 'other' });
     expect((await it.send(shop, 'orders', addressOf(other))).code).toBe(0);
     await expect(forget()).rejects.toThrow('expected a broker group that is down');
     other.kill();
     await it.sleep(1000);
     await expect(remove()).rejects.toThrow('made on group, but is missing on other (no master)');
-    await expect(commands.create(terminal, { user: 'late' })).rejects.toThrow('missing on other');
+    await expect(runCommand(terminal, 'user create', { user: 'late' })).rejects.toThrow(
+      'missing on other',
+    );
     await forget();
     await remove();
     other.restart();
@@ -189,7 +192,9 @@ test('an upgrade neither spreads nor loses users that differ, and a new group ge
     writeFileSync(file, JSON.stringify({ users: { differs: older('*') } }));
     await importUsers(terminalOf(it), { files: [file], cluster: 'old' }, agree);
     const again = { user: 'differs', passwordFile: file, cluster: 'old' };
-    await expect(commands.create(terminalOf(it), again)).rejects.toThrow('exists already');
+    await expect(runCommand(terminalOf(it), 'user create', again)).rejects.toThrow(
+      'exists already',
+    );
     await it.sleep(3000);
     expect(await usersAt(it, z)).toEqual({ same: ['p', '*'] });
     for (const host of [x, y]) {
@@ -231,7 +236,7 @@ test('a user changes its own password, also if the copy comes before the command
     );
     expect(reached).toEqual(['group', 'other']);
     const terminal = new FakeInvocation(it.runtimeOf({ ...ADMIN, secretKey: 'next' }), NAME_SERVER);
-    await commands.update(terminal, { user: 'admin', type: 'Normal' });
+    await runCommand(terminal, 'user update', { user: 'admin', type: 'Normal' });
     expect(terminal.noted).toEqual(['Changed user admin on group, other']);
   }));
 

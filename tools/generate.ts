@@ -4,9 +4,11 @@
  */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { adminCommands } from '../cli/admin/commands.ts';
 import { program } from '../cli/program.ts';
 import { ownVersion } from '../command/mod.ts';
 import { ALERTS_PAGE } from '../operator/monitoring/mod.ts';
+import { actionInputsFile } from './action-inputs.ts';
 import { alertsPage } from './alerts-page.ts';
 import type { Source } from './architecture.ts';
 import { chartFiles } from './charts.ts';
@@ -55,9 +57,10 @@ export async function generated(): Promise<Source[]> {
     { path: 'docs/reference/metrics.md', text: metricsPage(metrics) },
     { path: ALERTS_PAGE, text: alertsPage() },
     { path: 'docs/reference/client.md', text: clientPage(tree) },
-    { path: 'docs/reference/commands.md', text: commandsPage(program()) },
+    { path: 'docs/reference/commands.md', text: commandsPage(program(adminCommands)) },
     { path: 'docs/reference/exit-codes.md', text: exitCodesPage() },
     { path: 'docs/reference/operator.md', text: operatorPage() },
+    actionInputsFile(),
     ...kindPages(),
     ...httpFiles(),
     ...schemas.map((schema) => ({

@@ -65,17 +65,33 @@ export interface GroupDeletionPreview {
 }
 
 /** Throws if the group already exists, so that its settings are not overwritten by mistake. */
+export async function previewGroupCreation(
+  connection: Connection,
+  group: string,
+  selection: ClusterSelection,
+): Promise<GroupOnMaster[]> {
+  const onMasters = await readGroup(await lookUpMasters(connection, selection), group);
+  const existing = onMasters.filter(({ config }) => config !== undefined);
+  if (existing.length === 0) return onMasters;
+  const brokers = existing.map(({ master }) => master.brokerName).join(', ');
+  const message = `Group "${group}" is there already, on ${brokers}`;
+  throw new AdminError('GroupExists', message, { names: [group] });
+}
+
 export async function createGroup(
   connection: Connection,
   group: string,
   change: GroupChange = {},
 ): Promise<GroupSettings[]> {
-  const onMasters = await readGroup(await lookUpMasters(connection, change), group);
-  const existing = onMasters.filter(({ config }) => config !== undefined);
-  if (existing.length === 0) return putGroup(connection, group, onMasters, change);
-  const brokers = existing.map(({ master }) => master.brokerName).join(', ');
-  const message = `Group "${group}" is there already, on ${brokers}`;
-  throw new AdminError('GroupExists', message, { names: [group] });
+  return putGroup(connection, group, await previewGroupCreation(connection, group, change), change);
+}
+
+export async function previewGroupUpdate(
+  connection: Connection,
+  group: string,
+  selection: ClusterSelection,
+): Promise<GroupOnMaster[]> {
+  return requireGroup(await lookUpMasters(connection, selection), group, 'change');
 }
 
 /** Updates the group on every master. A master without the group gets a copy from another master. */
@@ -84,8 +100,7 @@ export async function updateGroup(
   group: string,
   change: GroupChange,
 ): Promise<GroupSettings[]> {
-  const onMasters = await requireGroup(await lookUpMasters(connection, change), group, 'change');
-  return putGroup(connection, group, onMasters, change);
+  return putGroup(connection, group, await previewGroupUpdate(connection, group, change), change);
 }
 
 export async function previewGroupDeletion(

@@ -1,5 +1,5 @@
 /** Creates, updates and deletes topics. */
-import { RemoteRefusal, type TopicConfig, type TopicDetails } from '../../client/mod.ts';
+import { NEW_TOPIC, RemoteRefusal, type TopicConfig, type TopicDetails } from '../../client/mod.ts';
 import { Failure, PERMISSION, requireTopicName, responseCodes } from '../../protocol/mod.ts';
 import { AdminError } from '../admin-error.ts';
 import {
@@ -38,35 +38,48 @@ export interface TopicDeletionPreview {
   readonly brokerNames: readonly string[];
 }
 
-interface TopicOnMaster {
+interface TopicOnMaster<Config extends Settings = Settings> {
   readonly master: BrokerProcess;
-  readonly config: Settings;
+  readonly config: Config;
 }
 
-const DEFAULTS = {
-  readQueues: 8,
-  writeQueues: 8,
-  perm: PERMISSION.read | PERMISSION.write,
-  order: false,
-};
+export const PERMISSIONS = {
+  r: PERMISSION.read,
+  w: PERMISSION.write,
+  rw: PERMISSION.read | PERMISSION.write,
+} as const;
 
-/** Refuses a topic that exists, so that its settings are not overwritten by mistake. */
+export function showPermission(perm: number): string {
+  return `${perm & PERMISSIONS.r ? 'r' : ''}${perm & PERMISSIONS.w ? 'w' : ''}` || '-';
+}
+
+/**
+ * Returns the masters that would get the topic. Refuses a topic that exists, so that its settings are
+ * not overwritten by mistake.
+ */
+export async function previewTopicCreation(
+  connection: Connection,
+  topic: string,
+  selection: BrokerSelection,
+): Promise<BrokerProcess[]> {
+  requireTopicName(topic);
+  const masters = await requireMastersOfOneCluster(connection, selection);
+  const routed = (await connection.admin.findRoute(topic))?.brokers ?? [];
+  const existing = masters
+    .map(({ brokerName }) => brokerName)
+    .filter((name) => routed.some(({ brokerName }) => brokerName === name));
+  if (existing.length === 0) return masters;
+  const message = `Topic "${topic}" is there already, on ${existing.join(', ')}`;
+  throw new AdminError('TopicExists', message, { names: [topic] });
+}
+
 export async function createTopic(
   connection: Connection,
   topic: string,
   change: TopicChange = {},
 ): Promise<TopicSettings[]> {
-  requireTopicName(topic);
-  const masters = await requireMastersOfOneCluster(connection, change);
-  const routed = (await connection.admin.findRoute(topic))?.brokers ?? [];
-  const existing = masters
-    .map(({ brokerName }) => brokerName)
-    .filter((name) => routed.some(({ brokerName }) => brokerName === name));
-  if (existing.length > 0) {
-    const message = `Topic "${topic}" is there already, on ${existing.join(', ')}`;
-    throw new AdminError('TopicExists', message, { names: [topic] });
-  }
-  const targets = masters.map((master) => ({ master, config: { topic, ...DEFAULTS } }));
+  const masters = await previewTopicCreation(connection, topic, change);
+  const targets = masters.map((master) => ({ master, config: { topic, ...NEW_TOPIC } }));
   // An undefined value means "remove the attribute". Drop those: a new topic has nothing to remove.
   const set = Object.entries(attributesOf(change)).filter(([, value]) => value !== undefined);
   return putTopic(connection, targets, change, {
@@ -75,20 +88,29 @@ export async function createTopic(
   });
 }
 
+/** Returns the masters that have the topic, with its settings there. Throws if there is none. */
+export async function previewTopicUpdate(
+  connection: Connection,
+  topic: string,
+  selection: BrokerSelection,
+): Promise<TopicOnMaster<TopicDetails>[]> {
+  requireTopicName(topic);
+  const targets: TopicOnMaster<TopicDetails>[] = [];
+  for (const master of await requireMastersOfOneCluster(connection, selection)) {
+    const config = await connection.admin.findTopicConfig(master.address, topic);
+    if (config !== undefined) targets.push({ master, config });
+  }
+  if (targets.length > 0) return targets;
+  throw new Failure('TopicNotFound', `Cannot change topic "${topic}": no broker has it`);
+}
+
 export async function updateTopic(
   connection: Connection,
   topic: string,
   change: TopicChange,
 ): Promise<TopicSettings[]> {
-  requireTopicName(topic);
-  const targets: TopicOnMaster[] = [];
-  for (const master of await requireMastersOfOneCluster(connection, change)) {
-    const config = await connection.admin.findTopicConfig(master.address, topic);
-    if (config !== undefined) targets.push({ master, config });
-  }
-  const attributes = { ...change.attributes, ...attributesOf(change) };
-  if (targets.length > 0) return putTopic(connection, targets, change, attributes);
-  throw new Failure('TopicNotFound', `Cannot change topic "${topic}": no broker has it`);
+  const targets = await previewTopicUpdate(connection, topic, change);
+  return putTopic(connection, targets, change, { ...change.attributes, ...attributesOf(change) });
 }
 
 export async function previewTopicDeletion(

@@ -36,15 +36,6 @@ export function assignment(
   throw new InvalidArgumentError('Expected name=value.');
 }
 
-/** The changes that `--attribute` asks for: an empty value removes the attribute. */
-export function attributeChanges(
-  given: Readonly<Record<string, string>> = {},
-): Record<string, string | undefined> {
-  return Object.fromEntries(
-    Object.entries(given).map(([name, value]) => [name, value || undefined]),
-  );
-}
-
 export function namedLimit(names: readonly string[]) {
   return (text: string, before: Readonly<Record<string, number>> = {}): typeof before => {
     const [, name = '', limit] = /^(\w+)=(\d{1,15})$/.exec(text.trim()) ?? [];

@@ -7,13 +7,13 @@ import { NAME_SERVER, singleBrokers } from '../../simulation/clusters/specs.ts';
 import { type ClusterSpec } from '../../test/cluster/spec.ts';
 import { type TopicT, withTopic } from '../../test/fakes/client/topic-t.ts';
 import { FakeInvocation } from '../../test/fakes/invocation.ts';
+import { createTopic, deleteTopic } from '../../test/fakes/operation-commands.ts';
 import type { OutputForm } from '../output.ts';
 import { changeConfig, showConfig } from './brokers/settings.ts';
 import { listCluster, showBrokers } from './brokers/status.ts';
 import { showProgress } from './groups/progress.ts';
 import { queryMessages, viewMessage } from './messages/search.ts';
 import { showTime } from './times.ts';
-import { createTopic, deleteTopic } from './topics/changes.ts';
 import { listTopics, showRoute, showTopic } from './topics/list.ts';
 
 interface World extends TopicT {

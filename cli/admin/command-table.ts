@@ -5,6 +5,7 @@
  */
 import { type Command, Option } from 'commander';
 import { DEFAULT_STATE } from '../../command/mod.ts';
+import { assert } from '../../runtime/mod.ts';
 import { needs } from '../needed-option.ts';
 import { secondsMs } from './arguments.ts';
 import type { Invocation } from './invocation.ts';
@@ -13,13 +14,13 @@ import type { ConnectionOptions } from './invoke.ts';
 export interface OptionRow<T> {
   readonly flags: string;
   readonly doc: string;
-  readonly parse?: (text: string, before: unknown) => T;
-  readonly choices?: readonly string[];
-  readonly isNeeded?: true;
+  readonly parse?: ((text: string, before: unknown) => T) | undefined;
+  readonly choices?: readonly string[] | undefined;
+  readonly isNeeded?: boolean;
   /** The help text of the `--no-` form of the option. */
-  readonly negated?: string;
+  readonly negated?: string | undefined;
   /** The name of an option that cannot be combined with this one. */
-  readonly excludes?: string;
+  readonly excludes?: string | undefined;
   /** Never set; it only carries the type `T`. */
   readonly type?: T;
 }
@@ -54,7 +55,10 @@ interface CommandGroup {
   readonly commands: CommandTable;
 }
 
-export type CommandTable = Readonly<Record<string, CommandRow | CommandGroup>>;
+export type CommandTable = Readonly<Record<string, CommandRow | CommandGroup | undefined>>;
+
+/** Keeps a place in the help for a command that comes from the table of operations. */
+export const FROM_OPERATION = undefined;
 
 /** Declares a command. `run` gets each argument and option under the key that it has in the row. */
 export function command<A extends Rows, O extends Rows>(row: {
@@ -82,8 +86,8 @@ export function word(flags: string, doc: string): OptionRow<string | undefined> 
   return { flags, doc };
 }
 
-export function flag(flags: string, doc: string, negated?: string): OptionRow<boolean | undefined> {
-  return { flags, doc, ...(negated !== undefined && { negated }) };
+export function flag(flags: string, doc: string): OptionRow<boolean | undefined> {
+  return { flags, doc };
 }
 
 export function option<T>(
@@ -122,6 +126,7 @@ export function argumentOf<T>(
 
 export function addCommands(parent: Command, table: CommandTable): void {
   for (const [name, row] of Object.entries(table)) {
+    assert(row !== FROM_OPERATION, `an operation with the command "${name}"`);
     const command = parent.command(name).description(row.doc);
     if ('commands' in row) addCommands(command, row.commands);
     else addCommand(command, row);

@@ -1,7 +1,8 @@
 import { Command, CommanderError, Option } from 'commander';
 import { expect, test } from 'vitest';
+import { addAdmin } from './admin-command.ts';
 import type { CommandTable } from './command-table.ts';
-import { addAdmin, adminCommands } from './commands.ts';
+import { adminCommands } from './commands.ts';
 
 /** The error message for a wrong command line. */
 async function complaint(line: string): Promise<string> {
@@ -9,7 +10,7 @@ async function complaint(line: string): Promise<string> {
   const gantry = new Command('gantry')
     .exitOverride()
     .configureOutput({ writeErr: (text) => said.push(text), writeOut: (text) => said.push(text) });
-  addAdmin(gantry);
+  addAdmin(gantry, adminCommands);
   const parsed = gantry.parseAsync(line.split(' '), { from: 'user' });
   await expect(parsed).rejects.toBeInstanceOf(CommanderError);
   return said.join('');
@@ -43,6 +44,7 @@ test.each([
 test('each option of a row has the name under which the command gets it', () => {
   const misnamed = (table: CommandTable): string[] =>
     Object.values(table).flatMap((row) => {
+      if (row === undefined) return [];
       if ('commands' in row) return misnamed(row.commands);
       const options = Object.entries(row.options);
       return options.flatMap(([name, { flags }]) =>
@@ -54,7 +56,7 @@ test('each option of a row has the name under which the command gets it', () => 
 
 test('every command says which cluster it is for, and how it prints', () => {
   const gantry = new Command('gantry');
-  addAdmin(gantry);
+  addAdmin(gantry, adminCommands);
   const leaves = (command: Command): Command[] =>
     command.commands.length === 0 ? [command] : command.commands.flatMap(leaves);
   for (const leaf of leaves(gantry)) {

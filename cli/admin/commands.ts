@@ -1,13 +1,16 @@
-/** The table of all commands of `gantry admin`. */
-import type { Command } from 'commander';
-import { benchCommand } from './bench/commands.ts';
+/**
+ * The commands of `gantry admin`. Those that the dashboard has as actions come from the table of
+ * operations. The others read, stream, or exist only here.
+ */
+import { operations } from '../../admin/operations/mod.ts';
 import { brokerCommands, clusterCommands } from './brokers/commands.ts';
-import { addCommands, type CommandTable, command, word } from './command-table.ts';
+import type { CommandTable } from './command-table.ts';
 import { deadLetterCommands } from './dead-letters/commands.ts';
 import { delayedCommands } from './delayed/commands.ts';
 import { groupCommands } from './groups/commands.ts';
 import { liteCommands } from './lite/commands.ts';
 import { consumeCommand, messageCommands, sendCommand } from './messages/commands.ts';
+import { withOperations } from './operation-commands.ts';
 import { producerCommands } from './producers/commands.ts';
 import { siteCommands } from './sites/commands.ts';
 import { topicCommands } from './topics/commands.ts';
@@ -15,20 +18,7 @@ import { transactionCommands } from './transactions/commands.ts';
 import { aclCommands, userCommands } from './users/commands.ts';
 import { tenantCommands } from './users/tenant-commands.ts';
 
-const doctor = command({
-  doc: 'check a running cluster and list its problems, the worst first',
-  options: {
-    controller: word(
-      '--controller <address>',
-      'any of its controllers, as host:port; needed only if no broker answers',
-    ),
-  },
-  run: async (it, options) => (await import('./doctor.ts')).doctor(it, options),
-});
-
-export const adminCommands: CommandTable = {
-  doctor,
-  bench: benchCommand,
+const handWritten: CommandTable = {
   cluster: { doc: 'clusters and their brokers', commands: clusterCommands },
   broker: { doc: 'single brokers', commands: brokerCommands },
   site: { doc: 'a primary site and its standby', commands: siteCommands },
@@ -56,7 +46,4 @@ export const adminCommands: CommandTable = {
   tenant: { doc: 'teams with their own names, users and limits', commands: tenantCommands },
 };
 
-export function addAdmin(gantry: Command): void {
-  const doc = 'look at a running cluster, change it, send and consume';
-  addCommands(gantry, { admin: { doc, commands: adminCommands }, doctor, bench: benchCommand });
-}
+export const adminCommands: CommandTable = withOperations(handWritten, Object.values(operations));

@@ -8,6 +8,12 @@ type Advice = (names: readonly string[], gantry: string) => string;
 
 const ERRORS: Readonly<Record<AdminErrorCode, readonly [ExitName, Advice?]>> = {
   NotFound: ['NotFound'],
+  RuleNotFound: [
+    'NotFound',
+    ([user], gantry) => `: \`${gantry} admin acl list ${user}\` shows its rules`,
+  ],
+  Conflict: ['Failed'],
+  Forbidden: ['Rejected'],
   SiteRefused: ['NotReady'],
   NoMaster: ['NotFound', () => ': `cluster list` shows which brokers are'],
   AmbiguousCluster: ['Usage', (names) => `: say --cluster ${names.join(', --cluster ')}`],

@@ -20,7 +20,8 @@ import {
   CONTROLLER_FILE,
   NAME_SERVER_FILE,
 } from '../../manifest/mod.ts';
-import { addAdmin } from '../admin/commands.ts';
+import { addAdmin } from '../admin/admin-command.ts';
+import { adminCommands } from '../admin/commands.ts';
 
 const SERVER_FILES: ReadonlyMap<string, string> = new Map([
   ['nameserver', NAME_SERVER_FILE],
@@ -78,7 +79,7 @@ export function withNameServers(
   const before = words.includes('--') ? words.slice(0, words.indexOf('--')) : words;
   if (before.some((word) => /^(?:-n|--nameserver(?:=|$))/.test(word))) return words;
   const program = new Command();
-  addAdmin(program);
+  addAdmin(program, adminCommands);
   let command = program.commands[0];
   for (const [index, word] of words.entries()) {
     command = command?.commands.find((one) => one.name() === word);

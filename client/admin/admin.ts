@@ -62,7 +62,14 @@ const ROUTE_WAIT = { looks: 30, pauseMs: 100 };
 /** Timeout of a hand-over. It is long, because the master waits until replicas have caught up. */
 const HANDOVER_MS_MAX = 10_000;
 const TIMEOUT_MS = 5000;
-const QUEUES = 8;
+
+/** The settings of a new topic, where a request leaves them out. */
+export const NEW_TOPIC = {
+  readQueues: 8,
+  writeQueues: 8,
+  perm: PERMISSION.read | PERMISSION.write,
+  order: false,
+};
 
 /** A topic to create or change. */
 export interface TopicRequest {
@@ -152,8 +159,8 @@ export class Admin implements AsyncDisposable {
   async putTopic(request: TopicRequest): Promise<string[]> {
     requireTopicName(request.topic);
     const addresses = await this.#targets(request);
-    const { readQueues = QUEUES, writeQueues = QUEUES, order = false } = request;
-    const { perm = PERMISSION.read | PERMISSION.write, attributes = {} } = request;
+    const { readQueues = NEW_TOPIC.readQueues, writeQueues = NEW_TOPIC.writeQueues } = request;
+    const { perm = NEW_TOPIC.perm, order = NEW_TOPIC.order, attributes = {} } = request;
     const update = { topic: request.topic, readQueues, writeQueues, perm, order, attributes };
     return this.#inTurn(addresses, (broker) => putTopic(broker, update));
   }

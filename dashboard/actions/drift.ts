@@ -5,13 +5,13 @@
  */
 import type { Finding } from '../../admin/mod.ts';
 import { ApiError } from '../api/api-error.ts';
-import type { Plan } from './action.ts';
+import type { Plan } from './plan.ts';
 
 /** A nonzero count may grow to twice its value plus this number before the preview is out of date. */
 const GROWTH_MAX = 100;
 
 export function requireAsPreviewed(previewed: Plan, now: Plan): void {
-  if (now.managed?.object !== undefined) {
+  if (now.managed !== undefined) {
     throw new ApiError('Managed', 'Nothing was changed: the operator manages this by now');
   }
   const missed = findMissed(previewed);

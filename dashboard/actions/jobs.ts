@@ -7,6 +7,7 @@
  * oldest plan or oldest finished job is dropped.
  */
 
+import { note, type Progress, quoted } from '../../admin/operations/mod.ts';
 import type { Shape } from '../../admin/shapes/mod.ts';
 import { formatYaml } from '../../config/yaml/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
@@ -14,10 +15,8 @@ import type * as answers from '../api/answers/messages.ts';
 import { ApiError, apiErrorOf } from '../api/api-error.ts';
 import type { Call } from '../routes/route.ts';
 import { type ManagedObject, nameOfObject } from '../state/managed.ts';
-import type { Plan, Progress } from './action.ts';
-import { quoted } from './command-line.ts';
 import { requireAsPreviewed } from './drift.ts';
-import { note } from './notes.ts';
+import type { Plan } from './plan.ts';
 
 const PLAN_MS = 600_000;
 const PLANS_MAX = 50;
@@ -57,7 +56,7 @@ export class Jobs {
 
   preview({ person }: Call, intent: Intent, plan: Plan): Shape<typeof answers.preview> {
     const { notes = [], changes = [], command, managed } = plan;
-    if (managed?.object !== undefined) {
+    if (managed !== undefined) {
       return { changes, ...refusalOf(managed.object, managed.spec) };
     }
     const id = this.#runtime.random.bytes(16).toString('hex');
@@ -140,7 +139,7 @@ export class Jobs {
     try {
       requireAsPreviewed(plan, await replan());
       hasBegun = true;
-      const { notes = [] } = (await plan.apply(progress)) ?? {};
+      const notes = await plan.apply(progress);
       const missed = plan.notes?.filter(({ kind }) => kind === 'brokersMissed') ?? [];
       const state = signal.aborted ? 'stopped' : 'done';
       return { state, notes: [...missed, ...notes], undo, error: null };

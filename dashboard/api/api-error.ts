@@ -55,6 +55,7 @@ function findCode(error: unknown): ApiErrorCode | undefined {
   if (isTopicMissing(error)) return 'NotFound';
   if (error instanceof RemoteRefusal) return 'Refused';
   if (error instanceof AdminError) {
+    if (error.code === 'Forbidden') return 'Forbidden';
     return /NotFound$|NotInTopic$/.test(error.code) ? 'NotFound' : 'Conflict';
   }
   if (error instanceof Failure) return error.name.endsWith('NotFound') ? 'NotFound' : 'BadRequest';

@@ -1,23 +1,14 @@
-/** The location of a stored message, which identifies it in the API and in the page's URLs. */
+/** Reads a stored message at its place, which identifies it in the API and in the page's URLs. */
 
-import { name, object, type Shape, whole } from '../../admin/shapes/mod.ts';
+import type { MessagePlace } from '../../admin/operations/mod.ts';
 import type { ReceivedMessage } from '../../client/mod.ts';
 import { ApiError } from '../api/api-error.ts';
 import { liveMasters } from '../state/masters.ts';
 import type { Call } from './route.ts';
 
-export const placeFields = {
-  topic: name,
-  brokerName: name,
-  queueId: whole(0, 2 ** 31 - 1),
-  queueOffset: whole(0),
-};
-
-const placeShape = object(placeFields);
-
 export function requireMessage(
   { collector, connection, reads }: Call,
-  { topic, brokerName, queueId, queueOffset }: Shape<typeof placeShape>,
+  { topic, brokerName, queueId, queueOffset }: MessagePlace,
 ): Promise<ReceivedMessage> {
   const queue = { topic, brokerName, queueId };
   return reads.read(['message', queue, queueOffset], 0, async () => {

@@ -1,5 +1,6 @@
 /** The routes for stored messages: lists, search, one message and its life, dead letters, exports. */
 import { failuresOf, originOf, withPlainBody } from '../../admin/mod.ts';
+import { placeFields } from '../../admin/operations/mod.ts';
 import { name, oneOf, optional, strict, text } from '../../admin/shapes/mod.ts';
 import { deadLetterTopic, PROPERTY } from '../../protocol/mod.ts';
 import * as answers from '../api/answers/messages.ts';
@@ -15,7 +16,7 @@ import {
   selectionFields,
   summaryOf,
 } from './message-lists.ts';
-import { placeFields, requireMessage } from './message-place.ts';
+import { requireMessage } from './message-place.ts';
 import { searchMessages } from './message-search.ts';
 import { traceOf } from './message-trace.ts';
 import { type Route, route } from './route.ts';

@@ -52,11 +52,11 @@ export interface RouteRow<Input extends TObject, Answer extends TSchema | 'downl
   /** The role that is needed for the topics and groups that the input names. */
   readonly role: Role;
   /** The person needs the role for the whole cluster, not only for some names. */
-  readonly isClusterWide?: true;
+  readonly isClusterWide?: true | undefined;
   /** Having the role in a tenant is enough. `run` must limit such a person to that tenant. */
-  readonly isForTenants?: true;
+  readonly isForTenants?: true | undefined;
   /** The input's `topic` is also allowed if it is granted to the person's tenant for this use. */
-  readonly granted?: TopicUse;
+  readonly granted?: TopicUse | undefined;
   /** The fields of the path, and of the query or the body. */
   readonly input: Input;
   readonly answer: Answer;

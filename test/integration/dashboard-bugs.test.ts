@@ -2,11 +2,11 @@
 import { writeFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { Surveyor } from '../../admin/mod.ts';
+import { operations } from '../../admin/operations/mod.ts';
 import { loadConfig } from '../../config/mod.ts';
 import {
   Audit,
   dashboardSchema,
-  groupActions,
   type Route,
   startDashboard,
   waitingRoutes,
@@ -56,7 +56,7 @@ beforeAll(async () => {
   const folder = stack.use(new Scratch()).path;
   writeFileSync(`${folder}/index.html`, 'page');
   stack.use(await startNameServer(NAMES, `${folder}/names`));
-  vi.spyOn(groupActions['create-group'], 'plan').mockReturnValue({ command: '', apply: fail });
+  Object.assign(operations['create-group'], { preview: () => [], run: fail });
   (waitingRoutes as Route[]).push(...plantedRoutes());
   const { config } = loadConfig(dashboardSchema, {
     host: { name: 'dashboard', address: '127.0.0.1', homeFolder: folder, environment: {} },

@@ -1,6 +1,7 @@
 /** Checks a command that the dashboard shows against the command line. */
 import { execFileSync } from 'node:child_process';
 import { expect } from 'vitest';
+import { adminCommands } from '../../cli/admin/commands.ts';
 import { program } from '../../cli/program.ts';
 
 /** The words that a shell makes of a command, after `gantry`. */
@@ -13,7 +14,7 @@ export function wordsOf(line: string): string[] {
 /** Fails unless the command line knows the command and all its options. */
 export function expectKnownCommand(line: string): void {
   const words = wordsOf(line);
-  let command = program();
+  let command = program(adminCommands);
   while (command.commands.length > 0) {
     const name = words.shift();
     const found = command.commands.find((one) => one.name() === name);

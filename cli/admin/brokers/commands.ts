@@ -1,6 +1,6 @@
 /** The commands for clusters and brokers. */
-import { assignment, wholeNumber } from '../arguments.ts';
-import { argumentOf, type CommandTable, command, option, word } from '../command-table.ts';
+import { assignment } from '../arguments.ts';
+import { argumentOf, type CommandTable, command, FROM_OPERATION, word } from '../command-table.ts';
 
 export const clusterCommands: CommandTable = {
   list: command({
@@ -20,33 +20,8 @@ export const brokerCommands: CommandTable = {
     isWatched: true,
     run: async (it, options) => (await import('./status.ts')).showBrokers(it, options),
   }),
-  'hand-over': command({
-    doc: 'let a replica that is in sync become the master, without losing a message',
-    options: {
-      broker: word('-b, --broker <broker>', 'of this group'),
-      to: option(
-        '--to <id>',
-        'this replica, by its id in `cluster list`',
-        wholeNumber(1, 2 ** 31 - 1),
-      ),
-    },
-    run: async (it, options) => (await import('./hand-over.ts')).handOver(it, options),
-  }),
-  'force-election': command({
-    doc: 'elect a broker that may lack messages; shows first what would be lost',
-    options: {
-      broker: word('-b, --broker <broker>', 'in this group'),
-      controller: word('--controller <address>', 'any of its controllers, as host:port'),
-      to: option(
-        '--to <id>',
-        'this broker; the live one with the newest log when left out',
-        wholeNumber(1, 2 ** 31 - 1),
-      ),
-    },
-    asks: true,
-    run: async (it, options, consent) =>
-      (await import('./force-election.ts')).forceElection(it, options, consent),
-  }),
+  'hand-over': FROM_OPERATION,
+  'force-election': FROM_OPERATION,
   config: {
     doc: 'settings of running brokers',
     commands: {

@@ -4,8 +4,8 @@ import { type Connection, previewForcedElection } from '../../../admin/mod.ts';
 import { Cluster, GROUP } from '../../../simulation/life/cluster.ts';
 import { GroupClient } from '../../../simulation/life/group-client.ts';
 import type { Host } from '../../../simulation/mod.ts';
+import { runCommand } from '../../../test/fakes/operation-commands.ts';
 import type { Invocation } from '../invocation.ts';
-import { forceElection } from './force-election.ts';
 
 async function groupWithoutMaster() {
   const cluster = new Cluster(1);
@@ -35,7 +35,12 @@ async function groupWithoutMaster() {
   } as unknown as Invocation;
   const force = (consent: () => Promise<void>, to?: number) =>
     simulation.settle(
-      forceElection(invocation, { broker: GROUP, controller: 'c1:9878', to }, consent),
+      runCommand(
+        invocation,
+        'broker force-election',
+        { broker: GROUP, controller: 'c1:9878', to },
+        consent,
+      ),
     );
   return { cluster, force, master, printed, stale };
 }

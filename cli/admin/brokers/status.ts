@@ -1,7 +1,8 @@
 /** `gantry admin cluster list` and `gantry admin broker status`. */
 import * as admin from '../../../admin/mod.ts';
+import type { Columns } from '../../../admin/operations/mod.ts';
 import type { Replication } from '../../../client/mod.ts';
-import { type Columns, rowsText } from '../../table.ts';
+import { rowsText } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
 import { showTime } from '../times.ts';

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { type Connection, NetworkError, type Runtime, sleep } from '../../../runtime/mod.ts';
 import { type AdminWorld, withAdminWorld } from '../../../test/fakes/admin-world.ts';
 import type { FakeInvocation } from '../../../test/fakes/invocation.ts';
-import { createGroup } from '../groups/changes.ts';
+import { createGroup, deleteTopic } from '../../../test/fakes/operation-commands.ts';
 import type { MessageForm } from '../messages/message-form.ts';
 import { countDeadLetters, listDeadLetters, viewDeadLetter } from './list.ts';
 import { type Selection, sendDeadLetters } from './resend.ts';
@@ -106,7 +106,6 @@ describe('dead letters', () => {
 
   test('whose topic is gone are refused, the others sent', () =>
     world(5, async (it) => {
-      const { deleteTopic } = await import('../topics/changes.ts');
       await deleteTopic(it.terminal(), 'orders', {});
       const terminal = it.terminal();
       await expect(send(terminal, { all: true })).rejects.toMatchObject({ exit: 'Rejected' });

@@ -1,14 +1,14 @@
 /** `gantry admin dead-letter count|list|view`. */
 
 import * as admin from '../../../admin/mod.ts';
+import { type Columns, showYesOrNo } from '../../../admin/operations/mod.ts';
 import { CommandError } from '../../../command/mod.ts';
 import { showText } from '../../../runtime/mod.ts';
-import { type Columns, rowsText } from '../../table.ts';
+import { DEFAULT_ROWS, rowsText } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
 import { bodyLine, type MessageForm, messageForm } from '../messages/message-form.ts';
 import { showOrSave } from '../messages/search.ts';
-import { DEFAULT_ROWS, showYesOrNo } from '../rows.ts';
 import { showTime, showTimes } from '../times.ts';
 
 const BODY_LENGTH_MAX = 40;

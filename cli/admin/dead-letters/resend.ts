@@ -1,9 +1,10 @@
 /** `gantry admin dead-letter send`: asks for confirmation, then prints a row for each letter. */
 
 import * as admin from '../../../admin/mod.ts';
+import type { Columns } from '../../../admin/operations/mod.ts';
 import { CommandError } from '../../../command/mod.ts';
 import { showText } from '../../../runtime/mod.ts';
-import { type Columns, RowStream } from '../../table.ts';
+import { RowStream } from '../../table.ts';
 import type { Consent } from '../command-table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';

@@ -1,6 +1,6 @@
 /** The commands for delayed messages. */
 import { wholeNumber } from '../arguments.ts';
-import { argument, type CommandTable, command, option, word } from '../command-table.ts';
+import { type CommandTable, command, option, word } from '../command-table.ts';
 
 const COUNT_MAX = 10_000;
 
@@ -16,10 +16,5 @@ export const delayedCommands: CommandTable = {
     doc: 'show those that are due first',
     options: { topic: word('-t, --topic <topic>', 'those for this topic'), count },
     run: async (it, options) => (await import('./delayed-messages.ts')).listDelayed(it, options),
-  }),
-  recall: command({
-    doc: 'take a message back before consumers see it; brokers allow it with recallMessageEnable=true',
-    arguments: { handle: argument('<handle>', 'the recall handle that `send` printed') },
-    run: async (it, { handle }) => (await import('./delayed-messages.ts')).recall(it, handle),
   }),
 };

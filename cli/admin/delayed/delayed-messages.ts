@@ -1,10 +1,10 @@
-/** `gantry admin delayed count|list|recall`. */
+/** `gantry admin delayed count|list`. */
 import * as admin from '../../../admin/mod.ts';
+import type { Columns } from '../../../admin/operations/mod.ts';
 import { showText } from '../../../runtime/mod.ts';
-import { type Columns, rowsText } from '../../table.ts';
+import { DEFAULT_ROWS, rowsText } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
-import { DEFAULT_ROWS } from '../rows.ts';
 import { showTime } from '../times.ts';
 
 const countColumns: Columns<admin.DelayedCount> = {
@@ -48,10 +48,4 @@ export async function listDelayed(
   if (topic === undefined && total > messages.length) {
     invocation.note(`The first ${messages.length} of ${total}: --count shows more`);
   }
-}
-
-export async function recall(invocation: Invocation, handle: string): Promise<void> {
-  const preview = admin.previewRecall(handle);
-  await withConnection(invocation, (it) => admin.applyRecall(it, preview));
-  invocation.note('Taken back: consumers will not see the message');
 }

@@ -12,10 +12,15 @@ import {
   singleBrokers,
 } from '../../../simulation/clusters/specs.ts';
 import { FakeInvocation } from '../../../test/fakes/invocation.ts';
+import {
+  createGroup,
+  createTopic,
+  endCanary,
+  startCanary,
+  updateGroup,
+} from '../../../test/fakes/operation-commands.ts';
 import type { OutputForm } from '../../output.ts';
-import { createTopic } from '../topics/changes.ts';
-import { endCanary, showCanary, startCanary } from './canary.ts';
-import { createGroup, updateGroup } from './changes.ts';
+import { showCanary } from './canary.ts';
 
 const RULE = { messages: "version = 'v2'", consumers: 'new' };
 

@@ -1,15 +1,12 @@
-/** `gantry admin group canary start|status|end`. */
+/** `gantry admin group canary status`. */
 import * as admin from '../../../admin/mod.ts';
-import { type CanaryRule, CONSUMER_VERSIONS } from '../../../protocol/bodies/mod.ts';
-import { showText } from '../../../runtime/mod.ts';
-import { type Columns, jsonText, rowsText, table } from '../../table.ts';
+import type { Columns } from '../../../admin/operations/mod.ts';
+import { canaryColumns } from '../../../admin/operations/mod.ts';
+import { CONSUMER_VERSIONS } from '../../../protocol/bodies/mod.ts';
+import { jsonText, rowsText, table } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
 import { verdictText } from './description.ts';
-
-export interface StartOptions extends Omit<admin.CanaryStart, 'timeoutSeconds'> {
-  readonly timeout?: number | undefined;
-}
 
 const PHASES: Readonly<Record<admin.CanaryPhase, string>> = {
   running: 'running',
@@ -30,40 +27,6 @@ const memberColumns: Columns<admin.Canary['members'][number]> = {
   VERSION: ({ version }) => version,
 };
 
-const ruleColumns: Columns<{ readonly brokers: string; readonly rule: CanaryRule | null }> = {
-  BROKERS: ({ brokers }) => brokers,
-  MESSAGES: ({ rule }) => rule?.messages ?? '-',
-  CONSUMERS: ({ rule }) => rule?.consumers ?? '-',
-  TIMEOUT: ({ rule }) => (rule === null ? '-' : `${rule.timeoutSeconds} s`),
-};
-
-export async function startCanary(
-  invocation: Invocation,
-  group: string,
-  { timeout: timeoutSeconds, ...options }: StartOptions,
-): Promise<void> {
-  const { brokers, rule } = await change(invocation, (it) =>
-    admin.previewCanaryStart(it, group, { ...options, timeoutSeconds }),
-  );
-  const text = rowsText('table', [{ brokers: brokers.join(', '), rule }], ruleColumns);
-  invocation.print(invocation.form === 'json' ? jsonText({ group, brokers, rule }) : text);
-}
-
-export async function endCanary(
-  invocation: Invocation,
-  group: string,
-  selection: admin.ClusterSelection,
-): Promise<void> {
-  const { brokers } = await change(invocation, (it) =>
-    admin.previewCanaryEnd(it, group, selection),
-  );
-  const text =
-    brokers.length === 0
-      ? `${group} has no canary`
-      : `The canary of ${group} has ended on ${brokers.join(', ')}: all members share all messages`;
-  invocation.print(invocation.form === 'json' ? jsonText({ group, brokers }) : showText(text));
-}
-
 export async function showCanary(
   invocation: Invocation,
   group: string,
@@ -83,17 +46,6 @@ export async function showCanary(
   }
 }
 
-function change(
-  invocation: Invocation,
-  previewOf: (connection: admin.Connection) => Promise<admin.CanaryPreview>,
-): Promise<admin.CanaryPreview> {
-  return withConnection(invocation, async (it) => {
-    const preview = await previewOf(it);
-    await admin.applyCanaryChange(it, preview);
-    return preview;
-  });
-}
-
 function sectionsOf(group: string, canary: admin.Canary): string[] {
   const { brokers, delivered, members, rule, topics } = canary;
   const progress = topics.length === 0 ? [] : [rowsText('table', topics, topicColumns)];
@@ -109,7 +61,7 @@ function sectionsOf(group: string, canary: admin.Canary): string[] {
     String(delivered[version]),
   ]);
   return [
-    rowsText('table', rules, ruleColumns),
+    rowsText('table', rules, canaryColumns),
     table(['VERSION', 'MEMBERS', 'DELIVERED'], versions),
     ...progress,
     ...(members.length === 0 ? [] : [rowsText('table', members, memberColumns)]),

@@ -6,12 +6,16 @@ import { type Runtime, sleep } from '../../../runtime/mod.ts';
 import { SimulatedCluster } from '../../../simulation/clusters/simulated-cluster.ts';
 import { NAME_SERVER as nameServers, singleBrokers } from '../../../simulation/clusters/specs.ts';
 import { FakeInvocation } from '../../../test/fakes/invocation.ts';
+import {
+  createGroup,
+  createTopic,
+  deleteGroup,
+  resetGroup,
+  updateGroup,
+} from '../../../test/fakes/operation-commands.ts';
 import type { OutputForm } from '../../output.ts';
 import { consume } from '../messages/consume.ts';
-import { createTopic } from '../topics/changes.ts';
-import { createGroup, deleteGroup, updateGroup } from './changes.ts';
 import { describeGroup } from './description.ts';
-import { type ResetOptions, resetGroup } from './offset-reset.ts';
 import { listGroups } from './progress.ts';
 
 const agreed = (): Promise<void> => Promise.resolve();
@@ -61,7 +65,7 @@ class World {
     return invocation.printed.length;
   }
 
-  reset(options: Omit<ResetOptions, 'topic'>, consent = agreed) {
+  reset(options: object, consent = agreed) {
     const invocation = this.terminal('json');
     return resetGroup(invocation, 'g', { topic: 'T', ...options }, consent);
   }

@@ -1,13 +1,14 @@
 /** `gantry admin group describe`. */
 import * as admin from '../../../admin/mod.ts';
+import type { Columns } from '../../../admin/operations/mod.ts';
+import { groupColumnsOf } from '../../../admin/operations/mod.ts';
 import type { GroupMember } from '../../../client/mod.ts';
 import { showText } from '../../../runtime/mod.ts';
-import { type Columns, jsonText, rowsText, table } from '../../table.ts';
+import { jsonText, rowsText, table } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
 import { liteLagText } from '../lite/lite-topics.ts';
 import { showTime } from '../times.ts';
-import { settingsText } from './changes.ts';
 import { progressColumns } from './progress.ts';
 
 const topicColumns: Columns<admin.TopicLag> = {
@@ -61,7 +62,7 @@ function descriptionText(description: admin.GroupDescription): string {
   ];
   return [
     table(['group', group], summary),
-    settingsText('table', settings),
+    rowsText('table', settings, groupColumnsOf(settings)),
     ...(topics.length === 0 ? [] : [rowsText('table', topics, topicColumns)]),
     ...(members.length === 0 ? [] : [rowsText('table', members, memberColumns)]),
     ...(queues.length === 0 ? [] : [rowsText('table', queues, progressColumns)]),

@@ -5,9 +5,9 @@ import { Consumer, type ConsumerOptions } from '../../../client/mod.ts';
 import { sleep } from '../../../runtime/mod.ts';
 import { NAME_SERVER } from '../../../simulation/clusters/specs.ts';
 import { type AdminWorld, withAdminWorld } from '../../../test/fakes/admin-world.ts';
+import { createGroup } from '../../../test/fakes/operation-commands.ts';
 import { showBrokers, showReplication } from '../brokers/status.ts';
 import { showRates } from '../topics/rates.ts';
-import { createGroup } from './changes.ts';
 import { showMembers } from './members.ts';
 import { showDuration, showRetries } from './retries.ts';
 

@@ -1,8 +1,9 @@
 /** `gantry admin group list|progress`. */
 
 import * as admin from '../../../admin/mod.ts';
+import type { Columns } from '../../../admin/operations/mod.ts';
 import { CommandError } from '../../../command/mod.ts';
-import { type Columns, jsonText, rowsText } from '../../table.ts';
+import { jsonText, rowsText } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
 import { liteLagText } from '../lite/lite-topics.ts';

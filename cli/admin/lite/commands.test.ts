@@ -10,9 +10,8 @@ import {
   joinIdleMember,
   withAdminWorld,
 } from '../../../test/fakes/admin-world.ts';
-import { createGroup } from '../groups/changes.ts';
+import { createGroup, createTopic } from '../../../test/fakes/operation-commands.ts';
 import { listGroups, showProgress } from '../groups/progress.ts';
-import { createTopic } from '../topics/changes.ts';
 import { showClient, showLag, showLiteTopic, showParent } from './lite-topics.ts';
 
 /** The group has read 1 of 3 messages of `a` on the first broker, and none of `b` on the second. */

@@ -1,13 +1,13 @@
 /** `gantry admin lite parent|topic|client|lag`. */
 
 import * as admin from '../../../admin/mod.ts';
+import { showYesOrNo } from '../../../admin/operations/mod.ts';
 import type { LiteLagQuery } from '../../../client/mod.ts';
 import { CommandError } from '../../../command/mod.ts';
 import { MASTER_ID } from '../../../protocol/mod.ts';
-import { jsonText, rowsText } from '../../table.ts';
+import { DEFAULT_ROWS, jsonText, rowsText } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
-import { DEFAULT_ROWS, showYesOrNo } from '../rows.ts';
 import { showTime } from '../times.ts';
 
 export async function showParent(invocation: Invocation, topic: string): Promise<void> {

@@ -3,10 +3,9 @@
 import * as admin from '../../../admin/mod.ts';
 import type { StartFrom } from '../../../client/mod.ts';
 import { CommandError } from '../../../command/mod.ts';
-import { rowsText } from '../../table.ts';
+import { DEFAULT_ROWS, rowsText } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
-import { DEFAULT_ROWS } from '../rows.ts';
 import { showTime } from '../times.ts';
 import { messageColumns, messageForm } from './message-form.ts';
 

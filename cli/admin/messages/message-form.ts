@@ -1,8 +1,8 @@
 /** Formats a message for output. */
 import { isUtf8 } from 'node:buffer';
+import type { Columns } from '../../../admin/operations/mod.ts';
 import type { ReceivedMessage } from '../../../client/mod.ts';
 import { showText } from '../../../runtime/mod.ts';
-import type { Columns } from '../../table.ts';
 import { showTime } from '../times.ts';
 
 const BODY_LENGTH_MAX = 200;

@@ -1,9 +1,10 @@
 /** `gantry admin send`: prints a row for each message as soon as it is stored. */
 
 import * as admin from '../../../admin/mod.ts';
+import type { Columns } from '../../../admin/operations/mod.ts';
 import type { SendResult } from '../../../client/mod.ts';
 import { CommandError } from '../../../command/mod.ts';
-import { type Columns, RowStream } from '../../table.ts';
+import { RowStream } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
 

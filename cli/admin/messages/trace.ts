@@ -1,10 +1,11 @@
 /** `gantry admin message trace`. */
 
 import * as admin from '../../../admin/mod.ts';
+import type { Columns } from '../../../admin/operations/mod.ts';
 import { CommandError } from '../../../command/mod.ts';
 import { TRACE_TOPIC } from '../../../protocol/mod.ts';
 import { showText } from '../../../runtime/mod.ts';
-import { type Columns, rowsText } from '../../table.ts';
+import { rowsText } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
 import { showTime } from '../times.ts';

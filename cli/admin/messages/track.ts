@@ -1,7 +1,8 @@
 /** `gantry admin message track`. */
 import * as admin from '../../../admin/mod.ts';
+import type { Columns } from '../../../admin/operations/mod.ts';
 import { showText } from '../../../runtime/mod.ts';
-import { type Columns, rowsText } from '../../table.ts';
+import { rowsText } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
 import { showTime, showTimes } from '../times.ts';

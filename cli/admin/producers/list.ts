@@ -1,7 +1,8 @@
 /** `gantry admin producer list`. */
 import * as admin from '../../../admin/mod.ts';
+import type { Columns } from '../../../admin/operations/mod.ts';
 import { showText } from '../../../runtime/mod.ts';
-import { type Columns, jsonText, rowsText } from '../../table.ts';
+import { jsonText, rowsText } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
 import { showTime } from '../times.ts';

@@ -5,9 +5,15 @@ import { Admin, Producer } from '../../../client/mod.ts';
 import { sleep } from '../../../runtime/mod.ts';
 import { BROKER_B, NAME_SERVER as nameServers } from '../../../simulation/clusters/specs.ts';
 import { withAdminWorld } from '../../../test/fakes/admin-world.ts';
-import { createGroup, deleteGroup, updateGroup } from '../groups/changes.ts';
+import {
+  createGroup,
+  createTopic,
+  deleteGroup,
+  deleteTopic,
+  updateGroup,
+  updateTopic,
+} from '../../../test/fakes/operation-commands.ts';
 import { queryMessages } from '../messages/search.ts';
-import { createTopic, deleteTopic, updateTopic } from './changes.ts';
 import { describeTopic } from './list.ts';
 
 const HOUR_MS = 3_600_000;

@@ -1,10 +1,14 @@
 /** `gantry admin topic list|route|describe|status`. */
 import * as admin from '../../../admin/mod.ts';
-import { PERMISSION } from '../../../protocol/mod.ts';
+import {
+  noteKeptQueues,
+  showAttributes,
+  showReadQueues,
+  showYesOrNo,
+} from '../../../admin/operations/mod.ts';
 import { rowsText } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
-import { showAttributes, showYesOrNo } from '../rows.ts';
 import { showTime } from '../times.ts';
 
 export async function listTopics(
@@ -34,7 +38,7 @@ export async function showRoute(invocation: Invocation, topic: string): Promise<
         .join(' '),
     READ: ({ readQueues }) => String(readQueues),
     WRITE: ({ writeQueues }) => String(writeQueues),
-    PERM: ({ perm }) => showPermission(perm),
+    PERM: ({ perm }) => admin.showPermission(perm),
   });
   invocation.print(text);
 }
@@ -47,7 +51,7 @@ export async function describeTopic(invocation: Invocation, topic: string): Prom
       messageType === 'PRIORITY' ? `PRIORITY 0-${writeQueues - 1}` : messageType,
     READ: showReadQueues,
     WRITE: ({ writeQueues }) => String(writeQueues),
-    PERM: ({ perm }) => showPermission(perm),
+    PERM: ({ perm }) => admin.showPermission(perm),
     ORDER: ({ order }) => showYesOrNo(order),
     KEEPS: ({ isCompacted, retentionHours }) => {
       if (isCompacted === true) return 'newest of each key';
@@ -70,32 +74,4 @@ export async function showTopic(invocation: Invocation, topic: string): Promise<
     'LAST MESSAGE': ({ lastUpdateTimestamp }) => showTime(lastUpdateTimestamp),
   });
   invocation.print(text);
-}
-
-type ReadQueues = Pick<admin.TopicSettings, 'readQueues' | 'wantedReadQueues' | 'writeQueues'>;
-
-export function showReadQueues({ readQueues, wantedReadQueues: wanted }: ReadQueues): string {
-  return wanted === undefined ? String(readQueues) : `${readQueues} (later ${wanted})`;
-}
-
-/** Says what a broker waits for before it lowers the read queues. */
-export function noteKeptQueues(invocation: Invocation, rows: readonly ReadQueues[]): void {
-  const kept = rows.filter(({ wantedReadQueues }) => wantedReadQueues !== undefined);
-  if (kept.length === 0) return;
-  const isWritten = kept.some(
-    ({ wantedReadQueues = 0, writeQueues }) => writeQueues > wantedReadQueues,
-  );
-  invocation.note(
-    isWritten
-      ? 'Queues that are written stay readable. Lower the write queues too'
-      : 'The brokers remove the other read queues when all groups have read them, in a minute at the earliest',
-  );
-}
-
-export function showPermission(perm: number): string {
-  const letters = [
-    (perm & PERMISSION.read) === 0 ? '' : 'r',
-    (perm & PERMISSION.write) === 0 ? '' : 'w',
-  ];
-  return letters.join('') || '-';
 }

@@ -1,6 +1,7 @@
 /** `gantry admin topic rates`. */
 import * as admin from '../../../admin/mod.ts';
-import { type Columns, rowsText } from '../../table.ts';
+import type { Columns } from '../../../admin/operations/mod.ts';
+import { rowsText } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
 

@@ -1,13 +1,13 @@
 /** `gantry admin transaction count|list|ask|commit|rollback`. */
 
 import * as admin from '../../../admin/mod.ts';
+import type { Columns } from '../../../admin/operations/mod.ts';
 import { CommandError } from '../../../command/mod.ts';
 import { showText } from '../../../runtime/mod.ts';
-import { type Columns, rowsText } from '../../table.ts';
+import { DEFAULT_ROWS, rowsText } from '../../table.ts';
 import type { Consent } from '../command-table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
-import { DEFAULT_ROWS } from '../rows.ts';
 import { showTime, showTimes } from '../times.ts';
 
 const countColumns: Columns<admin.TransactionCount> = {

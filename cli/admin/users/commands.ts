@@ -1,14 +1,11 @@
-/** The commands for users and access rules. Passwords come from files, never from arguments. */
-import { USER_QUOTAS } from '../../../protocol/bodies/mod.ts';
-import { namedLimit } from '../arguments.ts';
+/** The commands for users and access rules. */
 import {
   argument,
   argumentOf,
   type CommandTable,
-  choice,
   command,
+  FROM_OPERATION,
   flag,
-  option,
   word,
 } from '../command-table.ts';
 
@@ -18,30 +15,6 @@ const loadTakeOver = () => import('./take-over.ts');
 
 const user = argument('<user>', 'its name, which clients call their access key');
 const cluster = word('-c, --cluster <cluster>', 'only the brokers of this cluster');
-const type = choice('--type <type>', 'a Super user may do everything', ['Normal', 'Super']);
-const quota = option(
-  '--quota <name=limit>',
-  `a limit on each server, or 0 for none; repeat the option for more: ${USER_QUOTAS.join(', ')}`,
-  namedLimit(USER_QUOTAS),
-);
-const membership = {
-  tenant: word('--tenant <tenant>', 'the tenant that it belongs to, or "" for none'),
-  tenantAdmin: flag(
-    '--tenant-admin',
-    'it has all rights in its tenant, and manages the users there',
-    'it has only the rights of its rules',
-  ),
-};
-const subjects = {
-  tokenSubject: word('--token-subject <issuer:sub>', 'the tokens that sign it in, or "" for none'),
-  certificateSubject: word(
-    '--certificate-subject <name>',
-    'the client certificates that sign it in, such as CN=shop,O=acme or DNS:shop.example, or "" for none',
-  ),
-};
-const resource = argument('<resource>', 'such as Topic:orders, Group:billing*, Cluster:* or *');
-const isDefault = flag('--default', 'a default rule, which counts only if no other rule matches');
-
 export const userCommands: CommandTable = {
   list: command({
     doc: 'show the users',
@@ -53,49 +26,9 @@ export const userCommands: CommandTable = {
     options: { cluster },
     run: async (it, options) => (await loadOwnLimits()).showOwnLimits(it, options),
   }),
-  create: command({
-    doc: 'create a user on all broker groups that lack it',
-    arguments: { user },
-    options: {
-      cluster,
-      type,
-      quota,
-      ...membership,
-      ...subjects,
-      passwordFile: word(
-        '--password-file <file>',
-        'its password; without it or a subject, one is generated and printed',
-      ),
-    },
-    run: async (it, given) => (await load()).create(it, given),
-  }),
-  update: command({
-    doc: 'change a user; what is left out stays',
-    arguments: { user },
-    options: {
-      cluster,
-      type,
-      quota,
-      ...membership,
-      ...subjects,
-      status: choice('--status <status>', 'whether it may sign in', ['enable', 'disable']),
-      passwordFile: word('--password-file <file>', 'its new password'),
-      otherPasswordFile: word(
-        '--other-password-file <file>',
-        'a second password that is valid too',
-      ),
-      dropPassword: flag('--drop-password', 'remove both passwords'),
-      dropOtherPassword: flag('--drop-other-password', 'remove the second password'),
-    },
-    run: async (it, given) => (await load()).update(it, given),
-  }),
-  delete: command({
-    doc: 'delete a user and its rules',
-    arguments: { user },
-    options: { cluster },
-    asks: true,
-    run: async (it, given, consent) => (await load()).remove(it, given, consent),
-  }),
+  create: FROM_OPERATION,
+  update: FROM_OPERATION,
+  delete: FROM_OPERATION,
   'forget-group': command({
     doc: 'let changes of users succeed without a broker group that is gone for good',
     arguments: { group: argument('<group>', 'the name of the broker group') },
@@ -119,29 +52,6 @@ export const userCommands: CommandTable = {
   }),
 };
 
-function ruleCommand(decision: 'Allow' | 'Deny') {
-  return command({
-    doc: `${decision.toLowerCase()} actions; replaces the user's rule for the same resource`,
-    arguments: {
-      user,
-      actions: argument(
-        '<actions>',
-        'Pub, Sub, Create, Update, Delete, Get, List or All, with commas',
-      ),
-      resource,
-    },
-    options: {
-      cluster,
-      default: isDefault,
-      from: word(
-        '--from <ranges>',
-        'only for clients in these IP addresses or CIDR ranges, with commas',
-      ),
-    },
-    run: async (it, given) => (await load()).putRule(it, decision, given),
-  });
-}
-
 export const aclCommands: CommandTable = {
   list: command({
     doc: 'show the rules',
@@ -149,14 +59,9 @@ export const aclCommands: CommandTable = {
     options: { cluster },
     run: async (it, given) => (await load()).showRules(it, given),
   }),
-  allow: ruleCommand('Allow'),
-  deny: ruleCommand('Deny'),
-  delete: command({
-    doc: 'delete a rule',
-    arguments: { user, resource },
-    options: { cluster, default: isDefault },
-    run: async (it, given) => (await load()).removeRule(it, given),
-  }),
+  allow: FROM_OPERATION,
+  deny: FROM_OPERATION,
+  delete: FROM_OPERATION,
   check: command({
     doc: 'say whether a user may do something, and by which rule',
     arguments: {

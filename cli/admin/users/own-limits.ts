@@ -1,7 +1,8 @@
 /** `gantry admin user limits`. */
 import * as admin from '../../../admin/mod.ts';
+import type { Columns } from '../../../admin/operations/mod.ts';
 import { TENANT_LIMIT_NAMES } from '../../../protocol/bodies/mod.ts';
-import { type Columns, jsonText, rowsText } from '../../table.ts';
+import { jsonText, rowsText } from '../../table.ts';
 import type { Invocation } from '../invocation.ts';
 import { type Selection, showLimits, withMasters } from './users.ts';
 

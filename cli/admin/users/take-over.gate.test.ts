@@ -6,9 +6,10 @@ import { ADMIN, SERVERS } from '../../../test/cluster/spec.ts';
 import { withAdminWorld } from '../../../test/fakes/admin-world.ts';
 import { withClosedCluster } from '../../../test/fakes/closed-cluster.ts';
 import { FakeInvocation } from '../../../test/fakes/invocation.ts';
+import { runCommand } from '../../../test/fakes/operation-commands.ts';
 import { Scratch } from '../../../test/processes/scratch.ts';
 import { exportUsers, importUsers } from './take-over.ts';
-import { create, showRules, showUsers } from './users.ts';
+import { showRules, showUsers } from './users.ts';
 
 const agree = () => Promise.resolve();
 const ACL = `accounts:
@@ -23,7 +24,7 @@ test('an import shows what it will do, asks, and leaves existing users alone', (
     const files = [`${scratch.path}/plain_acl.yml`];
     writeFileSync(`${scratch.path}/plain_acl.yml`, ACL);
     const listed = () => it.json((to) => showUsers(to, {}));
-    await create(it.terminal(), { user: 'old' });
+    await runCommand(it.terminal(), 'user create', { user: 'old' });
     const terminal = it.terminal();
     await importUsers(terminal, { files, dryRun: true }, agree);
     const shown = [...terminal.printed, ...terminal.noted].join('\n');

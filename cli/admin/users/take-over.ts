@@ -1,10 +1,11 @@
 /** `gantry admin user export` and `user import`. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import * as admin from '../../../admin/mod.ts';
+import type { Columns } from '../../../admin/operations/mod.ts';
 import { CommandError } from '../../../command/mod.ts';
 import { userTable } from '../../../protocol/bodies/mod.ts';
 import { NetworkError } from '../../../runtime/mod.ts';
-import { type Columns, rowsText } from '../../table.ts';
+import { rowsText } from '../../table.ts';
 import type { Consent } from '../command-table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';

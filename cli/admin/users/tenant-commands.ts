@@ -6,7 +6,6 @@ import { argument, type CommandTable, command, option, word } from '../command-t
 const load = () => import('./tenants.ts');
 
 const tenant = argument('<tenant>', 'its name');
-const topic = argument('<topic>', 'a topic of another tenant, or of none');
 const cluster = word('-c, --cluster <cluster>', 'only the brokers of this cluster');
 const settings = {
   cluster,
@@ -58,17 +57,5 @@ export const tenantCommands: CommandTable = {
     options: { cluster },
     asks: true,
     run: async (it, given, consent) => (await load()).remove(it, given, consent),
-  }),
-  grant: command({
-    doc: 'open a topic to a tenant, whose users can then get rules for it; replaces its earlier grant',
-    arguments: { tenant, actions: argument('<actions>', 'Pub, Sub or Get, with commas'), topic },
-    options: { cluster },
-    run: async (it, given) => (await load()).grant(it, given),
-  }),
-  revoke: command({
-    doc: 'close a topic to a tenant again',
-    arguments: { tenant, topic },
-    options: { cluster },
-    run: async (it, given) => (await load()).revoke(it, given),
   }),
 };

@@ -1,9 +1,10 @@
 /** `gantry admin tenant …`. */
 
 import * as admin from '../../../admin/mod.ts';
+import type { Columns } from '../../../admin/operations/mod.ts';
 import { CommandError } from '../../../command/mod.ts';
 import { DEFAULT_USERS_MAX, type Grant } from '../../../protocol/bodies/mod.ts';
-import { type Columns, jsonText, rowsText } from '../../table.ts';
+import { jsonText, rowsText } from '../../table.ts';
 import type { Consent } from '../command-table.ts';
 import type { Invocation } from '../invocation.ts';
 import { useText } from './own-limits.ts';
@@ -15,8 +16,6 @@ interface TenantOptions extends Selection {
   readonly limit?: Readonly<Record<string, number>> | undefined;
   readonly weight?: number | undefined;
 }
-
-type GrantOptions = TenantOptions & { readonly topic: string };
 
 const tenantColumns: Columns<admin.TenantRow> = {
   TENANT: ({ name }) => name,
@@ -86,42 +85,6 @@ export async function remove(
     users.deleteTenant(address, name),
   );
   invocation.note(`Deleted tenant ${name} on ${reached.join(', ')}`);
-}
-
-export async function grant(
-  invocation: Invocation,
-  options: GrantOptions & { readonly actions: string },
-): Promise<void> {
-  const { tenant, topic } = options;
-  const actions = options.actions.split(/[\s,;]+/).filter((one) => one !== '');
-  if (actions.length === 0) throw new CommandError('Usage', 'Expected the actions Pub, Sub or Get');
-  const before = await grantedActions(invocation, options);
-  const reached = await onAll(invocation, options, (users, address) =>
-    users.putGrant(address, { actions, tenant, topic }),
-  );
-  invocation.note(`Opened ${topic} to tenant ${tenant} on ${reached.join(', ')}`);
-  const kept = new Set(actions.map((one) => one.toLowerCase()));
-  if (kept.has('sub')) kept.add('get');
-  const removed = before.filter((one) => !kept.has(one.toLowerCase()));
-  if (removed.length > 0) invocation.note(`Removed ${removed.join()}, which the earlier grant had`);
-}
-
-export async function revoke(invocation: Invocation, options: GrantOptions): Promise<void> {
-  const { tenant, topic } = options;
-  if ((await grantedActions(invocation, options)).length === 0) {
-    throw new CommandError('NotFound', `Tenant "${tenant}" has no grant for "${topic}"`);
-  }
-  const reached = await onAll(invocation, options, (users, address) =>
-    users.putGrant(address, { actions: [], tenant, topic }),
-  );
-  invocation.note(`Closed ${topic} to tenant ${tenant} on ${reached.join(', ')}`);
-}
-
-async function grantedActions(invocation: Invocation, options: GrantOptions): Promise<string[]> {
-  const grants = (await withMasters(invocation, options, admin.listTenants))
-    .flatMap(({ given, received }) => given.concat(received))
-    .filter(({ tenant, topic }) => tenant === options.tenant && topic === options.topic);
-  return [...new Set(grants.flatMap(({ actions }) => actions))];
 }
 
 /** Saves the tenant, and returns the names of the broker groups that have saved it. */

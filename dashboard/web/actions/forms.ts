@@ -1,4 +1,7 @@
-/** The forms of all actions. */
+/**
+ * The forms of all actions. The operation gives each field its control, its choices and its first value
+ * (`inputs.ts`). A form names the fields that it shows, with their labels.
+ */
 import { linkTo } from '../address.ts';
 import type { BrokerGroup, Group, Topic, Users } from '../answers.ts';
 import { may, tenantsOf } from '../api.ts';
@@ -7,33 +10,55 @@ import type { Options } from '../parts/filters.tsx';
 import type { Field, Input } from '../parts/form.tsx';
 import { t } from '../texts/language.ts';
 import type { ActionForm } from './dialog.tsx';
+import { INPUTS, PERMISSIONS } from './inputs.ts';
 
-const PERMISSIONS: Readonly<Record<number, string>> = { 2: 'w', 4: 'r', 6: 'rw' };
+type Action = keyof typeof INPUTS;
 
-export const MESSAGE_TYPES = ['NORMAL', 'FIFO', 'DELAY', 'TRANSACTION', 'PRIORITY', 'LITE'];
+/** A label, alone or with what differs from the operation's field. False leaves the field out. */
+type Shown = string | false | (Pick<Field, 'label'> & Partial<Field>);
+type Labels<A extends Action> = { readonly [Name in keyof (typeof INPUTS)[A]]?: Shown };
 
-export function formOf(
-  action: string,
+type Control = Pick<Field, 'isNeeded' | 'value'> & {
+  readonly type: 'text' | 'number' | 'flag' | 'words' | readonly string[];
+};
+
+export const MESSAGE_TYPES = INPUTS['create-topic'].messageType.type;
+
+export function formOf<A extends Action>(
+  action: A,
   title: string,
   fixed: Input,
-  fields: readonly Field[] = [],
+  labels: Labels<A> = {},
 ): ActionForm {
+  const fields = fieldsOf(action, labels);
   return { action, title, fields, inputOf: (entered) => ({ ...fixed, ...entered }) };
 }
 
+function fieldsOf<A extends Action>(action: A, labels: Labels<A>): Field[] {
+  const controls: Readonly<Record<string, Control>> = INPUTS[action];
+  return Object.entries(labels as Record<string, Shown>).flatMap(([name, shown]) => {
+    if (shown === false) return [];
+    const { type, value, ...control } = controls[name] as Control;
+    const own = typeof shown === 'string' ? { label: shown } : shown;
+    const derived = { ...control, name, type: typeof type === 'string' ? type : optionsOf(type) };
+    return { ...derived, ...own, value: own.value ?? value };
+  });
+}
+
 /** Sends only the fields that the person has changed, because other fields may differ by broker. */
-function editForm(
-  action: string,
+function editForm<A extends 'update-topic' | 'update-group'>(
+  action: A,
   title: string,
   fixed: Input,
-  fields: readonly Field[],
+  labels: Labels<A>,
 ): ActionForm {
+  const fields = fieldsOf(action, { ...labels, cluster: clusterChoice() });
   const isChanged = ([name, value]: [string, unknown]) =>
     fields.find((field) => field.name === name)?.value !== value;
   return {
     action,
     title,
-    fields: [...fields, ...clusterFields()],
+    fields,
     inputOf: (entered) => ({
       ...fixed,
       ...Object.fromEntries(Object.entries(entered).filter(isChanged)),
@@ -45,122 +70,99 @@ export function optionsOf(values: readonly string[]): Options {
   return values.map((value) => [value, value]);
 }
 
-function clusterFields(): Field[] {
+function clusterChoice(): Shown {
   const clusters = [...new Set(overview.value?.brokerGroups.map(({ cluster }) => cluster))];
-  return clusters.length > 1
-    ? [{ name: 'cluster', label: t('Cluster'), type: optionsOf(clusters) }]
-    : [];
+  return clusters.length > 1 && { label: t('Cluster'), type: optionsOf(clusters) };
 }
 
-function permissionOptions(): Options {
-  return [
+function topicLabels(present?: Topic['settings'][number]) {
+  const permissions: Options = [
     ['rw', t('Read and write')],
     ['r', t('Read only')],
     ['w', t('Write only')],
   ];
-}
-
-function topicFields(present?: Topic['settings'][number]): Field[] {
-  const { readQueues = 8, writeQueues = 8, perm = 6, order = false } = present ?? {};
-  return [
-    { name: 'writeQueues', label: t('Write queues'), type: 'number', value: writeQueues },
-    { name: 'readQueues', label: t('Read queues'), type: 'number', value: readQueues },
-    {
-      name: 'perm',
-      label: t('Permission'),
-      type: permissionOptions(),
-      value: PERMISSIONS[perm & 6] ?? '',
-    },
-    {
-      name: 'order',
+  return {
+    writeQueues: { label: t('Write queues'), value: present?.writeQueues },
+    readQueues: { label: t('Read queues'), value: present?.readQueues },
+    perm: { label: t('Permission'), type: permissions, value: present && lettersOf(present.perm) },
+    order: {
       label: t('Keep its queues in the routes while a broker is down'),
-      type: 'flag',
-      value: order,
+      value: present?.order,
     },
-  ];
+  };
 }
 
-function retentionField(value?: number): Field {
+function lettersOf(perm: number): string {
+  const allowed = perm & PERMISSIONS.rw;
+  return Object.entries(PERMISSIONS).find(([, bits]) => bits === allowed)?.[0] ?? '';
+}
+
+function retentionLabel(value?: number) {
   const hint = t('0: as long as the broker keeps other messages');
-  return { name: 'retentionHours', label: t('Retention in hours'), type: 'number', value, hint };
+  return { label: t('Retention in hours'), value, hint };
 }
 
-function expirationField(value?: number): Field {
-  const label = t('Minutes until an idle lite topic is removed');
-  const hint = t('0: never');
-  return { name: 'liteExpirationMinutes', label, type: 'number', value, hint };
+function expirationLabel(value?: number) {
+  return { label: t('Minutes until an idle lite topic is removed'), value, hint: t('0: never') };
 }
 
-function liteFields({ exclusive = false, wildcard = false } = {}): Field[] {
-  return [
-    {
-      name: 'exclusive',
-      label: t('One member for each lite topic'),
-      type: 'flag',
-      value: exclusive,
-    },
-    { name: 'wildcard', label: t('Consumes all lite topics'), type: 'flag', value: wildcard },
-  ];
-}
-
-function groupFields(present?: Group['settings'][number]): Field[] {
-  const {
-    retries = 16,
-    retryQueues = 1,
-    consume = true,
-    broadcast = true,
-    order = false,
-  } = present ?? {};
-  return [
-    { name: 'retries', label: t('Retries'), type: 'number', value: retries },
-    { name: 'retryQueues', label: t('Retry queues'), type: 'number', value: retryQueues },
-    { name: 'consume', label: t('May consume'), type: 'flag', value: consume },
-    { name: 'broadcast', label: t('May broadcast'), type: 'flag', value: broadcast },
-    { name: 'order', label: t('Consumes in order'), type: 'flag', value: order },
-    {
-      name: 'priorityFactor',
+function groupLabels(present?: Group['settings'][number]) {
+  return {
+    retries: { label: t('Retries'), value: present?.retries },
+    retryQueues: { label: t('Retry queues'), value: present?.retryQueues },
+    consume: { label: t('May consume'), value: present?.consume },
+    broadcast: { label: t('May broadcast'), value: present?.broadcast },
+    order: { label: t('Consumes in order'), value: present?.order },
+    priorityFactor: {
       label: t('Percentage of pops that follow priorities'),
-      type: 'number',
       value: present?.priorityFactor,
       placeholder: '100',
     },
-  ];
+  };
+}
+
+function liteLabels({ exclusive = false, wildcard = false }, more: Partial<Field> = {}) {
+  return {
+    exclusive: { ...more, label: t('One member for each lite topic'), value: exclusive },
+    wildcard: { ...more, label: t('Consumes all lite topics'), value: wildcard },
+  };
 }
 
 export function createTopic(): ActionForm {
   const brokers = optionsOf(overview.value?.brokerGroups.map(({ brokerName }) => brokerName) ?? []);
+  const labels: Labels<'create-topic'> = {
+    topic: t('Name'),
+    messageType: {
+      label: t('Message type'),
+      hint: t('With PRIORITY, each write queue is one level.'),
+    },
+    liteExpirationMinutes: { ...expirationLabel(), onlyIf: ['messageType', 'LITE'] },
+    cluster: clusterChoice(),
+    broker: { label: t('Broker group'), type: [['', t('All')], ...brokers] },
+    ...topicLabels(),
+    compacted: t('Keep the newest message of each key for ever'),
+    retentionHours: retentionLabel(),
+  };
   return {
-    ...formOf('create-topic', t('Create topic'), {}, [
-      { name: 'topic', label: t('Name'), type: 'text', isNeeded: true },
-      {
-        name: 'messageType',
-        label: t('Message type'),
-        type: optionsOf(MESSAGE_TYPES),
-        hint: t('With PRIORITY, each write queue is one level.'),
-      },
-      { ...expirationField(), onlyIf: ['messageType', 'LITE'] },
-      ...clusterFields(),
-      { name: 'broker', label: t('Broker group'), type: [['', t('All')], ...brokers] },
-      ...topicFields(),
-      { name: 'compacted', label: t('Keep the newest message of each key for ever'), type: 'flag' },
-      retentionField(),
-    ]),
+    ...formOf('create-topic', t('Create topic'), {}, labels),
     next: ({ topic }) => linkTo(['topics', String(topic)]),
   };
 }
 
 export function updateTopic(topic: string, { settings }: Topic): ActionForm {
   const [present] = settings;
-  return editForm('update-topic', t('Change topic'), { topic }, [
-    ...topicFields(present),
-    ...(present?.isCompacted ? [] : [retentionField(present?.retentionHours ?? 0)]),
-    ...(present?.messageType === 'LITE' ? [expirationField(present.liteExpirationMinutes)] : []),
-  ]);
+  const labels = {
+    ...topicLabels(present),
+    retentionHours: !present?.isCompacted && retentionLabel(present?.retentionHours ?? 0),
+    liteExpirationMinutes:
+      present?.messageType === 'LITE' && expirationLabel(present.liteExpirationMinutes),
+  };
+  return editForm('update-topic', t('Change topic'), { topic }, labels);
 }
 
 export function deleteTopic(topic: string): ActionForm {
   return {
-    ...formOf('delete-topic', t('Delete topic'), { topic }, clusterFields()),
+    ...formOf('delete-topic', t('Delete topic'), { topic }, { cluster: clusterChoice() }),
     next: () => linkTo(['topics']),
   };
 }
@@ -210,72 +212,62 @@ export function sendMessage(
 }
 
 export function createGroup(): ActionForm {
-  const name: Field = { name: 'group', label: t('Name'), type: 'text', isNeeded: true };
+  const labels = {
+    group: t('Name'),
+    cluster: clusterChoice(),
+    ...groupLabels(),
+    liteParent: t('Consumes lite topics of'),
+    ...liteLabels({}, { onlyIf: ['liteParent'] }),
+  };
   return {
-    ...formOf('create-group', t('Create group'), {}, [
-      name,
-      ...clusterFields(),
-      ...groupFields(),
-      { name: 'liteParent', label: t('Consumes lite topics of'), type: 'text' },
-      ...liteFields().map((field): Field => ({ ...field, onlyIf: ['liteParent'] })),
-    ]),
+    ...formOf('create-group', t('Create group'), {}, labels),
     next: ({ group }) => linkTo(['groups', String(group)]),
   };
 }
 
 export function updateGroup(group: string, { settings }: Group): ActionForm {
   const [present] = settings;
-  return editForm('update-group', t('Change group'), { group }, [
-    ...groupFields(present),
-    ...(present?.liteParent === undefined ? [] : liteFields(present)),
-  ]);
+  const labels = {
+    ...groupLabels(present),
+    ...(present?.liteParent !== undefined && liteLabels(present)),
+  };
+  return editForm('update-group', t('Change group'), { group }, labels);
 }
 
 export function deleteGroup(group: string): ActionForm {
-  const clean: Field = {
-    name: 'clean',
-    label: t('Also delete its offsets, retries and dead letters'),
-    type: 'flag',
-  };
+  const clean = t('Also delete its offsets, retries and dead letters');
   return {
-    ...formOf('delete-group', t('Delete group'), { group }, [...clusterFields(), clean]),
+    ...formOf('delete-group', t('Delete group'), { group }, { cluster: clusterChoice(), clean }),
     next: () => linkTo(['groups']),
   };
 }
 
 export function startCanary(group: string, { canary }: Group): ActionForm {
   const rule = canary?.rule;
-  return formOf('start-canary', rule ? t('Change canary') : t('Start canary'), { group }, [
-    {
-      name: 'messages',
+  const labels = {
+    messages: {
       label: t('Messages of the canary'),
-      type: 'text',
       value: rule?.messages,
-      isNeeded: true,
       hint: t('An SQL92 expression'),
       placeholder: "version = 'v2'",
     },
-    {
-      name: 'consumers',
+    consumers: {
       label: t('Client ids of the canary contain'),
-      type: 'text',
       value: rule?.consumers,
-      isNeeded: true,
       hint: t('The pod name of a gRPC client, or the instanceName of a remoting client'),
     },
-    {
-      name: 'timeoutSeconds',
+    timeoutSeconds: {
       label: t('Timeout in seconds'),
-      type: 'number',
-      value: rule?.timeoutSeconds ?? 30,
+      value: rule?.timeoutSeconds,
       hint: t('The stable version gets its messages when the canary is absent for this long'),
     },
-    ...clusterFields(),
-  ]);
+    cluster: clusterChoice(),
+  };
+  return formOf('start-canary', rule ? t('Change canary') : t('Start canary'), { group }, labels);
 }
 
 export function endCanary(group: string): ActionForm {
-  return formOf('end-canary', t('End canary'), { group }, clusterFields());
+  return formOf('end-canary', t('End canary'), { group }, { cluster: clusterChoice() });
 }
 
 export function resetOffsets(group: string, topics: readonly string[]): ActionForm {
@@ -309,11 +301,12 @@ export function resetOffsets(group: string, topics: readonly string[]): ActionFo
 }
 
 export function resendAll(group: string): ActionForm {
-  return formOf('resend-dead-letters', t('Resend dead letters'), { group }, [
-    { name: 'topic', label: t('Original topic'), type: 'text', placeholder: t('All') },
-    { name: 'from', label: t('From'), type: 'time' },
-    { name: 'to', label: t('Until'), type: 'time' },
-  ]);
+  const labels: Labels<'resend-dead-letters'> = {
+    topic: { label: t('Original topic'), placeholder: t('All') },
+    from: { label: t('From'), type: 'time' },
+    to: { label: t('Until'), type: 'time' },
+  };
+  return formOf('resend-dead-letters', t('Resend dead letters'), { group }, labels);
 }
 
 export function changeMaster(
@@ -331,28 +324,27 @@ export function changeMaster(
 }
 
 export function changeSetting(brokers: Options, key: string, value: string): ActionForm {
-  return formOf('change-setting', t('Change setting'), { key, value: '' }, [
-    { name: 'value', label: key, type: 'text', value: value === '******' ? '' : value },
-    { name: 'broker', label: t('Apply to'), type: brokers },
-  ]);
+  const labels = {
+    value: { label: key, value: value === '******' ? '' : value, isNeeded: false },
+    broker: { label: t('Apply to'), type: brokers },
+  };
+  return formOf('change-setting', t('Change setting'), { key, value: '' }, labels);
 }
 
 export function createUser(): ActionForm {
-  return formOf('create-user', t('Create user'), {}, [
-    { name: 'user', label: t('Name'), type: 'text', isNeeded: true },
-    { name: 'password', label: t('Password'), type: 'password' },
-    ...userFields({}),
-  ]);
+  const password = { label: t('Password'), type: 'password' } as const;
+  const labels = { user: t('Name'), password, ...userLabels({}) };
+  return formOf('create-user', t('Create user'), {}, labels);
 }
 
 /** Sends the type, the status and all changed fields. Clearing a text field removes its setting. */
 export function updateUser(row: Users['users'][number]): ActionForm {
   const { user, status } = row;
-  const fields: Field[] = [
-    { name: 'password', label: t('New password'), type: 'password' },
-    { name: 'status', label: t('State'), type: optionsOf(['enable', 'disable']), value: status },
-    ...userFields(row),
-  ];
+  const fields = fieldsOf('update-user', {
+    password: { label: t('New password'), type: 'password' },
+    status: { label: t('State'), value: status },
+    ...userLabels(row),
+  });
   const inputOf = (entered: Input): Input => {
     const changed = fields.flatMap(({ name, type, value = '' }) => {
       const next = entered[name] ?? (type === 'flag' ? false : '');
@@ -363,68 +355,46 @@ export function updateUser(row: Users['users'][number]): ActionForm {
   return { action: 'update-user', title: t('Change user'), fields, inputOf };
 }
 
-function userFields(row: Partial<Users['users'][number]>): Field[] {
+function userLabels(row: Partial<Users['users'][number]>): Labels<'create-user'> {
   const types = optionsOf(may('admin') ? ['Normal', 'Super'] : ['Normal']);
   const tenants = may('admin') ? 'text' : optionsOf(row.tenant ? [row.tenant] : tenantsOf('admin'));
-  return [
-    { name: 'type', label: t('Type'), type: types, value: row.type },
-    { name: 'tenant', label: t('Tenant'), type: tenants, value: row.tenant },
-    {
-      name: 'isTenantAdmin',
+  return {
+    type: { label: t('Type'), type: types, value: row.type },
+    tenant: { label: t('Tenant'), type: tenants, value: row.tenant },
+    isTenantAdmin: {
       label: t('Administrator'),
-      type: 'flag',
       value: row.isTenantAdmin === true,
       onlyIf: ['tenant'],
     },
-    {
-      name: 'tokenSubject',
+    tokenSubject: {
       label: t('Subject of its token'),
-      type: 'text',
       value: row.tokenSubject,
       placeholder: 'issuer:subject',
     },
-    {
-      name: 'certificateSubject',
+    certificateSubject: {
       label: t('Subject of its certificate'),
-      type: 'text',
       value: row.certificateSubject,
       placeholder: 'CN=shop,O=acme',
     },
-  ];
+  };
 }
 
 export function putGrant(): ActionForm {
-  return formOf('put-grant', t('Grant a topic'), {}, [
-    { name: 'topic', label: t('Topic'), type: 'text', isNeeded: true },
-    { name: 'tenant', label: t('To tenant'), type: 'text', isNeeded: true },
-    {
-      name: 'actions',
-      label: t('Operations'),
-      type: 'words',
-      isNeeded: true,
-      hint: 'Pub, Sub, Get',
-    },
-  ]);
+  const labels = {
+    topic: t('Topic'),
+    tenant: t('To tenant'),
+    actions: { label: t('Operations'), hint: 'Pub, Sub, Get' },
+  };
+  return formOf('put-grant', t('Grant a topic'), {}, labels);
 }
 
 export function putRule(users: readonly string[]): ActionForm {
-  return formOf('put-rule', t('Add rule'), {}, [
-    { name: 'user', label: t('User'), type: optionsOf(users), isNeeded: true },
-    { name: 'decision', label: t('Decision'), type: optionsOf(['Allow', 'Deny']) },
-    {
-      name: 'resource',
-      label: t('Resource'),
-      type: 'text',
-      isNeeded: true,
-      placeholder: 'Topic:orders',
-    },
-    {
-      name: 'actions',
-      label: t('Operations'),
-      type: 'words',
-      isNeeded: true,
-      hint: 'Pub, Sub, Create, Update, Delete, Get, List, All',
-    },
-    { name: 'sourceIps', label: t('Source addresses'), type: 'words', placeholder: t('Any') },
-  ]);
+  const labels = {
+    user: { label: t('User'), type: optionsOf(users) },
+    decision: t('Decision'),
+    resource: { label: t('Resource'), placeholder: 'Topic:orders' },
+    actions: { label: t('Operations'), hint: 'Pub, Sub, Create, Update, Delete, Get, List, All' },
+    sourceIps: { label: t('Source addresses'), placeholder: t('Any') },
+  };
+  return formOf('put-rule', t('Add rule'), {}, labels);
 }

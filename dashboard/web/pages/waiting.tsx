@@ -75,15 +75,11 @@ export function Delayed({ topic }: Selection) {
     ['messages', t('Messages')],
     ['retries', t('Retries')],
   ] as const;
-  const recall = formOf('recall-message', t('Recall a message'), {}, [
-    {
-      name: 'handle',
-      label: t('Recall handle'),
-      type: 'text',
-      isNeeded: true,
-      hint: t('The producer got it when it sent the message.'),
-    },
-  ]);
+  const handle = {
+    label: t('Recall handle'),
+    hint: t('The producer got it when it sent the message.'),
+  };
+  const recall = formOf('recall-message', t('Recall a message'), {}, { handle });
   return (
     <Card
       title={t('Delayed messages')}

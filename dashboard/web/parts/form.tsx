@@ -8,7 +8,7 @@ export interface Field {
   /** `words` are separated by commas or spaces. A `time` is milliseconds since 1970. */
   readonly type: 'text' | 'password' | 'number' | 'time' | 'words' | 'lines' | 'flag' | Options;
   readonly value?: string | number | boolean | undefined;
-  readonly isNeeded?: true;
+  readonly isNeeded?: boolean;
   readonly hint?: string;
   readonly placeholder?: string;
   /** Shows the field only while the field `name` has `value` or, without `value`, any value. */

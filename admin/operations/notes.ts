@@ -1,5 +1,5 @@
-/** The texts that previews and results show. */
-import { type Facts, type Finding, type FindingRow, findingOf } from '../../admin/mod.ts';
+/** The texts that the dashboard's previews and results show. */
+import { type Facts, type Finding, type FindingRow, findingOf } from '../findings/finding.ts';
 
 const info = (summary: string, advice = '') => ({ severity: 'info', summary, advice }) as const;
 const warning = (summary: string, advice = '') =>
@@ -114,8 +114,12 @@ export const noteTexts = {
   userDeleted: danger('The user and its rules are deleted. Its clients are refused from then on.'),
 } as const satisfies Record<string, FindingRow>;
 
-export type NoteKind = keyof typeof noteTexts;
+type NoteKind = keyof typeof noteTexts;
 
 export function note(kind: NoteKind, facts: Facts = {}): Finding {
   return findingOf(noteTexts, kind, { type: 'cluster', name: '' }, facts);
+}
+
+export function noteBrokers(brokerNames: readonly string[]): Finding {
+  return note('onBrokers', { brokers: brokerNames.join(', ') });
 }

@@ -1,0 +1,18 @@
+/** A door of its own, so that the operator does not load the table. */
+export { commandLineOf, quoted } from './command-line.ts';
+export { actionInputOf, type Field, type Flag, fieldsOf, isOption } from './fields.ts';
+export { canaryColumns, groupColumnsOf } from './groups.ts';
+export { placeFields } from './messages.ts';
+export { note, noteTexts } from './notes.ts';
+export type {
+  Command,
+  Dashboard,
+  Explanation,
+  Manifest,
+  MessagePlace,
+  Operation,
+  Progress,
+} from './operation.ts';
+export { operations } from './table.ts';
+export { type Columns, showAttributes, showYesOrNo, type Terminal } from './terminal.ts';
+export { noteKeptQueues, showReadQueues } from './topics.ts';

@@ -24,15 +24,19 @@ import { openTier } from './features/tier/feature.ts';
 import type { ListedFeature } from './kernel/hooks.ts';
 import type { Kernel } from './kernel/kernel.ts';
 import { openReplication } from './replication/feature.ts';
+import { openQuotas } from './security/quotas/feature.ts';
 import { openUsers } from './security/users/feature.ts';
 import { openDelays } from './send/delays/feature.ts';
 import { openSend } from './send/feature.ts';
 import { openTimers } from './send/timers/feature.ts';
 import { openTransactions } from './send/transactions/feature.ts';
 
+/** Optional features that answer questions of the base features. */
+const early = { tenants: openTenants, canary: openCanary };
+
 /** What every RocketMQ client and tool expects of a broker. */
 const base: readonly ListedFeature<Kernel>[] = [
-  openCanary,
+  openQuotas,
   openRetention,
   openClients,
   openDelays,
@@ -48,10 +52,9 @@ const base: readonly ListedFeature<Kernel>[] = [
   openAdmin,
 ];
 
-/** A broker works without any of these. A test removes each of them. */
-export const optionalFeatures = {
+/** Optional features that build on the base features. */
+const late = {
   telemetry: openTelemetry,
-  tenants: openTenants,
   backup,
   tier: openTier,
   keyRotation: openKeyRotation,
@@ -60,9 +63,13 @@ export const optionalFeatures = {
   site: openSite,
   actingMaster,
   groupAddress: openGroupAddress,
-} satisfies Record<string, ListedFeature<Kernel>>;
+};
+
+/** A broker works without any of these. A test removes each of them. */
+export const optionalFeatures = { ...early, ...late };
 
 export const features: readonly ListedFeature<Kernel>[] = [
+  ...Object.values(early),
   ...base,
-  ...Object.values(optionalFeatures),
+  ...Object.values(late),
 ];

@@ -14,7 +14,7 @@ const order = [
   'metrics.ts',
 ];
 
-const COUPLED = /^features\/(?:canary|tenants|site|tier\/options)/;
+const COUPLED = /^features\/site/;
 
 /** The paths are inside `broker/`. */
 function isAlsoAllowed(path: string, target: string): boolean {

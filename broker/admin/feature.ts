@@ -2,8 +2,6 @@
 import { formatAddress } from '../../runtime/mod.ts';
 import { openPop } from '../consume/pop/feature.ts';
 import { openQueues } from '../consume/queues/feature.ts';
-import { openCanary } from '../features/canary/feature.ts';
-import { canaryStateHandler } from '../features/canary/state-handler.ts';
 import { forgetGroup, forgetTopic, removeQueues } from '../kernel/deletions.ts';
 import type { Feature } from '../kernel/hooks.ts';
 import type { Kernel } from '../kernel/kernel.ts';
@@ -57,11 +55,6 @@ export function openAdmin(kernel: Kernel): Feature {
       ...relayHandlers(parts),
       ...summaryHandlers({ ...parts, findOtherLags: () => features.answer('otherLags') }),
       ...popStateHandlers(parts),
-      ...canaryStateHandler({
-        ...parts,
-        ...features.require(openCanary),
-        findPopped: (topic, group) => pop.state?.findQueues(topic, group),
-      }),
       ...statsHandlers(parts),
       ...rocksDbHandlers(parts),
       ...operationHandlers({

@@ -1,4 +1,5 @@
 /** Requests of operators and tools about consumer groups and their clients. */
+
 import {
   type ConnectionInfo,
   consumerConnection,
@@ -19,6 +20,7 @@ import type { Consumers, Member } from '../clients/consumers.ts';
 import type { Producers } from '../clients/producers.ts';
 import { subscriptionData } from '../clients/subscription.ts';
 import type { BrokerConfig } from '../config.ts';
+import type { Limits } from '../security/limits.ts';
 import { type LargeBodies, snapshotOf } from '../tables/files/large-bodies.ts';
 import type { SavedTables } from '../tables/files/metadata.ts';
 import { pageOf } from '../tables/files/pages.ts';
@@ -44,6 +46,7 @@ type Names =
 export interface GroupParts {
   readonly config: Pick<BrokerConfig, 'groupListenPort'>;
   readonly groups: SubscriptionGroups;
+  readonly findLimits: () => Limits;
   readonly metadata: SavedTables;
   readonly largeBodies: LargeBodies;
   readonly consumers: Consumers;
@@ -66,7 +69,7 @@ function requireSmallGroup(config: SubscriptionGroupConfig): void {
   throw new Failure('InvalidParameter', `Cannot set group ${config.groupName}: ${reason}`);
 }
 
-function settingHandlers({ groups, forgetGroup, metadata, largeBodies }: GroupParts) {
+function settingHandlers({ findLimits, groups, forgetGroup, metadata, largeBodies }: GroupParts) {
   const done = () => metadata.saved().then(() => ({}));
   const putAll = (list: readonly SubscriptionGroupConfig[], isCopy?: boolean) => {
     const changed = list.map((request) =>
@@ -124,7 +127,7 @@ function settingHandlers({ groups, forgetGroup, metadata, largeBodies }: GroupPa
 
     UPDATE_AND_GET_GROUP_FORBIDDEN: async ({ header: { group, topic, readable } }) => {
       if (readable !== undefined) {
-        if (!readable) groups.requireForbiddable(group, topic);
+        if (!readable) findLimits().tables.requireForbiddable(group, topic);
         groups.setReadable(group, topic, readable);
         await metadata.saved();
       }

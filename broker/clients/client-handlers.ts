@@ -20,16 +20,17 @@ import {
   type Handlers,
   type NoteRefusal,
   type Request,
-  type ServerConnection,
   TurnCache,
 } from '../../remoting/mod.ts';
 import { type Clock, endOfTurn, type Timer } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
+import type { TableLimits } from '../security/limits.ts';
 import type { QueueLocks } from '../tables/groups/queue-locks.ts';
 import type { SubscriptionGroups } from '../tables/groups/subscription-groups.ts';
 import { newTopic } from '../tables/topics/topic-config.ts';
 import type { Topics } from '../tables/topics/topics.ts';
 import { connectionsOfClient } from './client-paths.ts';
+import type { ConsumerVersions } from './consumer-versions.ts';
 import type { Consumers, Member } from './consumers.ts';
 import { requireExpression } from './filters/required-expression.ts';
 import { joiningOf, requireFewTags } from './heartbeat.ts';
@@ -47,15 +48,8 @@ export interface ClientParts {
   readonly memory: MemberMemory;
   readonly locks: QueueLocks;
   readonly locksMax: number;
-  readonly canaries: {
-    versionOf(group: string, clientId: string): ConsumerVersion;
-    findVersionAt(group: string, connection: ServerConnection): ConsumerVersion | undefined;
-    membersOf(group: string, version: ConsumerVersion | undefined): readonly Member[];
-  };
-  readonly tenantLimits: {
-    roomForLocks(group: string): number;
-    noteMissingLocks(group: string): void;
-  };
+  readonly versions: ConsumerVersions;
+  readonly tableLimits: TableLimits;
   readonly noteRefusal: NoteRefusal;
 }
 
@@ -72,7 +66,7 @@ const SCAN_MS = 10_000;
 const MEMBERS_A_TURN = 200;
 
 export function clientHandlers(parts: ClientParts): Pick<Handlers<typeof brokerRequests>, Names> {
-  const { canaries, consumers, producers, locks } = parts;
+  const { versions, consumers, producers, locks } = parts;
   const lists = new TurnCache(parts.clock);
   return {
     HEART_BEAT: (request) => heartbeat(parts, request),
@@ -88,7 +82,7 @@ export function clientHandlers(parts: ClientParts): Pick<Handlers<typeof brokerR
     },
 
     GET_CONSUMER_LIST_BY_GROUP: ({ header: { consumerGroup }, connection }) => {
-      const version = canaries.findVersionAt(consumerGroup, connection);
+      const version = versions.findVersionAt(consumerGroup, connection);
       // The list is cached, because all members ask for it at once after each change.
       const key = `${version} ${consumerGroup}`;
       return { body: lists.of(key, () => memberListOf(parts, consumerGroup, version)) };
@@ -107,17 +101,14 @@ export function clientHandlers(parts: ClientParts): Pick<Handlers<typeof brokerR
       // A group without members may fill only half of the lock table. The other half is reserved for
       // real consumers, which join their group before they ask for locks.
       const allowed = parts.locksMax / (consumers.find(consumerGroup) === undefined ? 2 : 1);
-      const sizeMax = Math.min(
-        allowed,
-        locks.size + parts.tenantLimits.roomForLocks(consumerGroup),
-      );
-      const version = canaries.versionOf(consumerGroup, clientId);
+      const sizeMax = Math.min(allowed, locks.size + parts.tableLimits.roomForLocks(consumerGroup));
+      const version = versions.versionOf(consumerGroup, clientId);
       const lockOKMQSet = locks.lock(consumerGroup, mqSet, clientId, { sizeMax, version });
-      // The client may have switched between stable and canary. Release the locks of its old version.
+      // The client may have switched its version. Release the locks of the old one.
       locks.unlock(consumerGroup, lockOKMQSet, clientId, [
         version === 'stable' ? 'canary' : 'stable',
       ]);
-      if (lockOKMQSet.length < mqSet.length) parts.tenantLimits.noteMissingLocks(consumerGroup);
+      if (lockOKMQSet.length < mqSet.length) parts.tableLimits.noteMissingLocks(consumerGroup);
       if (locks.size >= allowed && lockOKMQSet.length < mqSet.length) {
         parts.noteRefusal('queueLocks', { consumerGroup, allowed });
       }
@@ -206,11 +197,11 @@ function join(
 }
 
 function memberListOf(
-  { canaries }: ClientParts,
+  { versions }: ClientParts,
   group: string,
   version: ConsumerVersion | undefined,
 ): Buffer {
-  const members = canaries.membersOf(group, version);
+  const members = versions.membersOf(group, version);
   // Removes duplicate ids. After a failover, a client may be connected by two addresses. A client that
   // is listed twice would consume only half of its queues after a rebalance.
   const ids = new Set(members.map(({ clientId }) => clientId));

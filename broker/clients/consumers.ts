@@ -6,7 +6,9 @@
  * heartbeats stop. When the members or topics of a group change, `onChanged` is called, because the
  * members must then rebalance.
  */
+
 import type { ConsumerData } from '../../protocol/bodies/mod.ts';
+import { CLIENT_ID, type WireFields } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
 import type { Subscription } from './subscription.ts';
 
@@ -75,6 +77,15 @@ export class Consumers {
 
   find(group: string): ConsumerGroup | undefined {
     return this.#groups.get(group);
+  }
+
+  /** Undefined if neither a proxy nor a heartbeat has named the client. */
+  findClientId(
+    group: string,
+    connection: ServerConnection,
+    fields: WireFields,
+  ): string | undefined {
+    return fields[CLIENT_ID] ?? this.find(group)?.members.get(connection)?.clientId;
   }
 
   all(): Iterable<ConsumerGroup> {

@@ -1,10 +1,11 @@
 /** Heartbeats, the members of groups, and their locks of queues. */
+
 import { bufferBytesMaxOf } from '../../remoting/mod.ts';
 import type { Timer } from '../../runtime/mod.ts';
-import { openCanary } from '../features/canary/feature.ts';
 import type { Sharing } from '../kernel/hooks.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { type ClientParts, clientHandlers, watchClients } from './client-handlers.ts';
+import { oneVersion } from './consumer-versions.ts';
 import { MemberMemory } from './member-memory.ts';
 
 /** The broker allows one queue lock for every 2 KiB of its memory. A lock itself needs far less. */
@@ -16,8 +17,8 @@ export function openClients(kernel: Kernel): Sharing<ClientParts> {
     ...kernel,
     memory,
     locksMax: Math.floor(kernel.memoryBytes / MEMORY_PER_LOCK),
-    canaries: kernel.features.require(openCanary).canaries,
-    tenantLimits: kernel.tableLimits,
+    versions: kernel.features.answer('consumerVersions') ?? oneVersion(kernel.consumers),
+    tableLimits: kernel.findLimits().tables,
   };
   let sweep: Timer | undefined;
   return {

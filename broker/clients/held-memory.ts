@@ -6,8 +6,10 @@
  * of which each connection gets only a little. A tenant may use up to three quarters of the memory that
  * others do not use. The same fraction limits the number of a tenant's held requests.
  */
+
 import type { NoteRefusal } from '../../remoting/mod.ts';
 import { type Address, formatAddress } from '../../runtime/mod.ts';
+import { type FindOwners, NO_LIMITS } from '../security/limits.ts';
 
 /** A parsed filter needs this many bytes for each character. */
 export const FILTER_BYTES_PER_CHARACTER = 8;
@@ -29,10 +31,10 @@ export class HeldMemory {
   readonly #shares = new WeakMap<object, Share>();
   readonly #common: Share = { bytes: 0, count: 0 };
   #bytes = 0;
-  /** Finds the tenant of a user, or of a topic or group. Set by `limits/`. */
-  tenants: Record<'findOfUser' | 'findOwner', (name: string) => object | undefined> | undefined;
+  readonly findOwners: () => FindOwners;
 
-  constructor(bytesMax: number, noteRefusal: NoteRefusal) {
+  constructor(bytesMax: number, noteRefusal: NoteRefusal, findOwners = () => NO_LIMITS.owners) {
+    this.findOwners = findOwners;
     this.#bytesMax = bytesMax;
     this.#noteRefusal = noteRefusal;
   }

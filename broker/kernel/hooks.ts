@@ -2,6 +2,8 @@
  * A feature is a function that gets the kernel, builds its own parts, and returns its hooks. This file
  * has all hooks. The kernel calls them in the order of `../features.ts`, and knows no feature by name.
  */
+
+import type { TopicConfig } from '../../protocol/bodies/mod.ts';
 import type { brokerRequests, Handling } from '../../protocol/mod.ts';
 import type {
   FastHandler,
@@ -11,11 +13,14 @@ import type {
   ServerConnection,
 } from '../../remoting/mod.ts';
 import { assert, type Runtime } from '../../runtime/mod.ts';
+import type { ConsumerVersions } from '../clients/consumer-versions.ts';
 import type { ClientConnection } from '../clients/held-requests.ts';
 import type { OtherLags } from '../clients/lag.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { RegistrationParts } from '../replication/registration/registration.ts';
+import type { Limits } from '../security/limits.ts';
 import type { Archive } from '../storing/archive.ts';
+import type { OtherReaders } from '../tables/offsets/offset-limit.ts';
 import type { Topic } from '../tables/topics/topic.ts';
 
 /** A feature adds its own members to this interface. */
@@ -101,6 +106,14 @@ export interface Feature {
 
   // Answers to questions of other parts. At most one feature gives each of them.
 
+  /** Divides the messages of a group among its members. It must open before the base features. */
+  readonly consumerVersions?: ConsumerVersions;
+  /** What the owners of topics and groups may use. It must open before the base features. */
+  readonly limits?: Limits;
+  /** Adds the read queues without which the settings of a topic would hide messages. */
+  readonly grantQueues?: (requested: TopicConfig) => TopicConfig;
+  /** The queues that are read without an offset of their own, by `topic@group`. */
+  readonly listOtherReaders?: () => OtherReaders | undefined;
   /** Messages that have left the disk, and can still be read. */
   readonly archive?: Archive;
   /** The lag of groups in queues that have no ordinary offsets. */
@@ -129,7 +142,15 @@ export interface EarlyFeature<Kernel, F = Feature> {
 
 export type ListedFeature<Kernel, F = Feature> = OpenFeature<Kernel, F> | EarlyFeature<Kernel, F>;
 
-type Answer = 'archive' | 'otherLags' | 'listSubscribers' | 'routeFields';
+type Answer =
+  | 'consumerVersions'
+  | 'limits'
+  | 'grantQueues'
+  | 'listOtherReaders'
+  | 'archive'
+  | 'otherLags'
+  | 'listSubscribers'
+  | 'routeFields';
 
 /** The features of one broker. Ask for hooks when you need them, because features open one by one. */
 export class Features<Kernel> {

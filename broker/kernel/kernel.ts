@@ -28,11 +28,11 @@ import { Pullers } from '../clients/readers/pullers.ts';
 import { Waiting } from '../clients/readers/waiting.ts';
 import { RebalanceNotices } from '../clients/rebalance-notices.ts';
 import type { BrokerConfig } from '../config.ts';
-import { chargeOwners, createShares } from '../features/tenants/shares.ts';
 import { type BrokerMeter, brokerMetrics } from '../metrics.ts';
 import { Registration } from '../replication/registration/registration.ts';
 import { repairCompacted } from '../replication/repair/compacted-repair.ts';
 import { recordSource } from '../replication/repair/record-source.ts';
+import { chargeOwners, createShares } from '../security/tenants/shares.ts';
 import { logAccessOf } from '../security/users/log-access.ts';
 import { Owners } from '../security/users/owners.ts';
 import { Admission } from '../storing/admission.ts';
@@ -155,7 +155,7 @@ export function openKernel(
     },
   });
   const grouped = { ...base, ...tables, ...group };
-  const storing = createStoring(grouped, admission);
+  const storing = createStoring(grouped, admission, (topic) => journal.reopen(topic));
   const logTables = new LogTables(grouped);
   storing.sendPath.on('beforeWrite', () => logTables.write());
   storing.sendPath.on('atEnd', (safeEnd) => logTables.release(safeEnd));
@@ -236,7 +236,11 @@ function createBase(given: Parameters<typeof openKernel>[0]): Base {
   };
 }
 
-function createStoring(parts: Grouped, admission: Admission): Storing {
+function createStoring(
+  parts: Grouped,
+  admission: Admission,
+  reopen: (topic: string) => boolean,
+): Storing {
   const { clock, config, metadata, metrics, replication, runtime, schedule, store } = parts;
   const shares = createShares(clock, config, store, () => replication.safeEnd);
   const answer = new SendAnswer({
@@ -260,6 +264,7 @@ function createStoring(parts: Grouped, admission: Admission): Storing {
       config.flushDiskType === 'SYNC_FLUSH' ||
       config.brokerRole === 'SYNC_MASTER' ||
       replication.hasElections,
+    reopen,
     sendTimeout: () => replication.sendTimeout,
     schedule,
   });
@@ -281,7 +286,7 @@ function createSpans({ clock, config, metrics, runtime }: Base): MessageSpans | 
 }
 
 function createClients(parts: Grouped, elsewhere: GroupsElsewhere): Clients {
-  const { accounts, clock, config, losses, noteRefusal, offsets, role, runtime, store } = parts;
+  const { clock, config, losses, noteRefusal, offsets, role, runtime, store } = parts;
   const rebalances = new RebalanceNotices(parts);
   const consumers = new Consumers((group) => rebalances.changed(group));
   const onMissed = (topic: string, group: string, count: number): void => {
@@ -290,8 +295,8 @@ function createClients(parts: Grouped, elsewhere: GroupsElsewhere): Clients {
   const pullers = new Pullers({ clock, consumers, offsets, onMissed });
   const cutoffMs = (): number => store.retention.cutoffMs;
   const distant = new DistantReaders({ clock, elsewhere, cutoffMs });
-  const heldMemory = new HeldMemory(bufferBytesMaxOf(runtime.disk), noteRefusal);
-  heldMemory.tenants = accounts;
+  const findOwners = () => parts.findLimits().owners;
+  const heldMemory = new HeldMemory(bufferBytesMaxOf(runtime.disk), noteRefusal, findOwners);
   return {
     consumers,
     producers: new Producers(new Owners(config, parts.users)),

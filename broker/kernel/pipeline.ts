@@ -2,7 +2,7 @@
  * The way of a request to its handler. The columns of the request's row (`Handling`) say which steps it
  * takes. The way is put together once, so a request pays only for its own steps:
  *
- *     broker name → standby → quota → steps of features → intercepts → safe answers → handler
+ *     broker name → standby → steps of features → intercepts → safe answers → handler
  *
  * An earlier feature's step or intercept comes before a later one's.
  */
@@ -11,12 +11,10 @@ import {
   EXACT_NAME_FIELD,
   Failure,
   JAVA,
-  NO_BODY,
-  parseOffsetMessageId,
   versionName,
 } from '../../protocol/mod.ts';
 import type { FastHandler } from '../../remoting/mod.ts';
-import { andThen, assert } from '../../runtime/mod.ts';
+import { assert } from '../../runtime/mod.ts';
 import { requirePrimarySite } from '../storing/role.ts';
 import type { AllHandlers, AnyHandler, AnyRequest, BrokerHandlers, Step } from './hooks.ts';
 import type { Kernel } from './kernel.ts';
@@ -40,7 +38,7 @@ export function handlersOf(kernel: Kernel): BrokerHandlers {
       served.set(name, handler);
     }
   }
-  const steps = [brokerName(kernel), standby(kernel), quota(kernel), ...features.all('step')];
+  const steps = [brokerName(kernel), standby(kernel), ...features.all('step')];
   for (const step of steps.toReversed()) addStep(served, step);
   return Object.fromEntries(served) as BrokerHandlers;
 }
@@ -119,30 +117,4 @@ function standby({ role }: Kernel): Step {
 /** Whether the client may mistake a refusal for "no offset", as Java clients before version 5 do. */
 function mayMisread({ language, version }: AnyRequest['command']): boolean {
   return language !== JAVA || /^V[34]/.test(versionName(version));
-}
-
-/**
- * Counts the stored messages that a request names by an id or a key. Only the user's quota applies, so
- * that people can still inspect a topic that is at its limit.
- */
-function quota({ receiveQuotas, sendQuotas, store }: Kernel): Step {
-  return ({ quota: counted }, next) => {
-    if (counted === 'none' || counted === 'inHandler') return next;
-    const quotas = counted === 'sendsNamed' ? sendQuotas : receiveQuotas;
-    return (request) => {
-      const { userName } = request.connection;
-      if (!quotas.limits(userName)) return next(request);
-      quotas.requireCredit(undefined, userName);
-      if (counted === 'receivesAnswer') {
-        return andThen(next(request) as { readonly body?: Buffer }, (answer) => {
-          quotas.countRecords(userName, answer.body ?? NO_BODY);
-          return answer;
-        });
-      }
-      // Count before the handler runs, because the message may be sent even if the request then fails.
-      const { logOffset } = parseOffsetMessageId(request.command.fields['msgId'] ?? '');
-      quotas.count(undefined, userName, 1, store.findRecord(logOffset)?.length ?? 0);
-      return next(request);
-    };
-  };
 }

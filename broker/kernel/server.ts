@@ -14,7 +14,7 @@ import {
   WaitingBodies,
 } from '../../remoting/mod.ts';
 import { type Address, assert } from '../../runtime/mod.ts';
-import { withAccounts } from '../features/tenants/shares.ts';
+import { withAccounts } from '../security/tenants/shares.ts';
 import { AuditedReads } from '../security/users/audited-reads.ts';
 import { brokerAccess } from '../security/users/broker-access.ts';
 import type { AllHandlers } from './hooks.ts';

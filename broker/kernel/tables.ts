@@ -14,16 +14,10 @@ import type { NoteRefusal } from '../../remoting/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import { type BrokerConfig, hasElections } from '../config.ts';
-import { Accounts } from '../features/tenants/accounts.ts';
-import { DiskShares } from '../features/tenants/disk-shares.ts';
-import { TenantRates } from '../features/tenants/rates.ts';
-import { SendLimits } from '../features/tenants/send-limits.ts';
-import { shareLimit } from '../features/tenants/shared-tables.ts';
-import { TableLimits } from '../features/tenants/table-limits.ts';
 import { KeyFile } from '../security/keys/key-file.ts';
 import { PasswordKeys } from '../security/keys/password-keys.ts';
+import { type Limits, NO_LIMITS } from '../security/limits.ts';
 import { warnOfJavaUsers } from '../security/users/java-users.ts';
-import { RateQuotas } from '../security/users/rate-quotas.ts';
 import { StoredPasswords } from '../security/users/stored-passwords.ts';
 import { Users } from '../security/users/users.ts';
 import { usersDeclaration } from '../security/users/users-declaration.ts';
@@ -43,6 +37,7 @@ import { predefinedTopics } from '../tables/topics/predefined.ts';
 import { QueueMappings } from '../tables/topics/queue-mappings.ts';
 import { restoreTopics } from '../tables/topics/restore-topics.ts';
 import { Topics } from '../tables/topics/topics.ts';
+import type { Features } from './hooks.ts';
 
 interface Base extends Pick<Runtime, 'clock' | 'log'> {
   readonly runtime: Runtime;
@@ -50,6 +45,7 @@ interface Base extends Pick<Runtime, 'clock' | 'log'> {
   readonly config: BrokerConfig;
   readonly store: MessageStore;
   readonly noteRefusal: NoteRefusal;
+  readonly features: Pick<Features<unknown>, 'answer'>;
   readonly schedule: () => void;
 }
 
@@ -57,20 +53,35 @@ export type KernelTables = Readonly<ReturnType<typeof openTables>>;
 
 /** `dropTopic` is called on a replica for each topic that its master has deleted. */
 export function openTables(base: Base, dropTopic: (name: string) => void) {
-  const { clock, config, log, noteRefusal, runtime, schedule, store } = base;
+  const { clock, config, features, log, noteRefusal, runtime, schedule, store } = base;
   const wallMs = (): number => clock.wallMs();
   const limits = { ...base, heap: new HeapGuard(clock, runtime.disk) };
-  const topicLimits = { topics: tableLimit('topicsMax', limits), queues: queueLimit(limits) };
-  const topics = new Topics(wallMs, store, topicLimits);
+  const findLimits = (): Limits => features.answer('limits') ?? NO_LIMITS;
+  const topics = new Topics(wallMs, store, {
+    topics: tableLimit('topicsMax', limits),
+    queues: queueLimit(limits),
+    requireAllowed: (wanted) => findLimits().tables.requireTopics(wanted),
+    grant: (requested) => features.answer('grantQueues')?.(requested) ?? requested,
+  });
   const mappings = new QueueMappings(wallMs, topics);
   const offsets = new ConsumerOffsets(wallMs);
-  const offsetLimit = new OffsetLimit(limits, offsets);
+  const offsetLimit = new OffsetLimit(
+    {
+      ...limits,
+      listOtherReaders: () => features.answer('listOtherReaders')?.(),
+      requireShare: (name, table) => findLimits().requireShare(name, table),
+    },
+    offsets,
+  );
   const mayCreate = (group: string): boolean =>
     config.autoCreateSubscriptionGroup || (config.enableCreateSysGroup && isSystemGroup(group));
   const groupsMax = tableLimit('consumerGroupsMax', limits);
-  const groups = new SubscriptionGroups(wallMs, mayCreate, (size, name, creator) => {
-    groupsMax(size, name, creator);
-    if (creator === 'firstUse') offsetLimit.requireRoomForGroup(name);
+  const groups = new SubscriptionGroups(wallMs, mayCreate, {
+    groups(size, name, creator) {
+      groupsMax(size, name, creator);
+      if (creator === 'firstUse') offsetLimit.requireRoomForGroup(name);
+    },
+    requireAllowed: (wanted) => findLimits().tables.requireGroups(wanted),
   });
   const locks = new QueueLocks(clock);
   // With elections, a new master takes over the locks. With configured roles, locks stay local.
@@ -144,11 +155,6 @@ export function openTables(base: Base, dropTopic: (name: string) => void) {
   // Create only the missing topics, so that an administrator's changes to the others are kept.
   topics.putAll(predefined.filter(({ topicName }) => !topics.find(topicName)));
   if (!topicsFile.isWhole) restoreTopics(topics, store, log);
-  const accounts = new Accounts({ config, users, noteRefusal });
-  offsetLimit.requireShare = shareLimit(clock, accounts, noteRefusal);
-  const diskShares = new DiskShares({ clock, config, accounts, store });
-  const sendLimits = new SendLimits({ clock, disk: diskShares, config, accounts, store });
-  const receiveRates = new TenantRates(clock, accounts, 'receive');
   return {
     tables,
     metadata,
@@ -166,13 +172,7 @@ export function openTables(base: Base, dropTopic: (name: string) => void) {
     keys,
     users,
     connections: new ConnectionQuota(clock, noteRefusal),
-    sendQuotas: new RateQuotas({ clock, users, noteRefusal, tenants: sendLimits }, 'send'),
-    receiveQuotas: new RateQuotas({ clock, users, noteRefusal, tenants: receiveRates }, 'receive'),
-    accounts,
-    requireShare: offsetLimit.requireShare,
-    sendLimits,
-    diskShares,
-    tableLimits: new TableLimits({ config, accounts, topics, groups, locks }),
+    findLimits,
   };
 }
 

@@ -25,8 +25,8 @@ import {
 import type { FastHandler, ServerConnection } from '../../remoting/mod.ts';
 import type { Append, RetentionStore } from '../../store/mod.ts';
 import type { Producers } from '../clients/producers.ts';
-import type { SendLimits } from '../features/tenants/send-limits.ts';
-import { type RateQuotas, sentBytes } from '../security/users/rate-quotas.ts';
+import type { SendLimits } from '../security/limits.ts';
+import { type RateQuotas, sentBytes } from '../security/quotas/rate-quotas.ts';
 import type { Admission } from '../storing/admission.ts';
 import type { Intake } from '../storing/intake.ts';
 import type { SendAnswer } from '../storing/send-answer.ts';

@@ -1,7 +1,9 @@
 /** Sends, replies, recalls, and the messages that consumers send back. */
+
 import { formatAddress } from '../../runtime/mod.ts';
 import type { Feature } from '../kernel/hooks.ts';
 import type { Kernel } from '../kernel/kernel.ts';
+import { openQuotas } from '../security/quotas/feature.ts';
 import { AddedProperties } from './added-properties.ts';
 import { BornHosts } from './born-hosts.ts';
 import { openDelays } from './delays/feature.ts';
@@ -26,8 +28,8 @@ export function openSend(kernel: Kernel): Feature {
     ...features.require(openTransactions),
     address: formatAddress(kernel.address),
     lightQueues: store.light,
-    quotas: kernel.sendQuotas,
-    limits: kernel.sendLimits,
+    quotas: features.require(openQuotas).sendQuotas,
+    limits: kernel.findLimits().send,
     duplicates: new Duplicates(kernel),
     bornHosts: new BornHosts(),
     uniqueKeys: new UniqueKeys(kernel, host.address.subarray(-4)),

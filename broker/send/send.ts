@@ -24,7 +24,7 @@ import {
 } from '../../protocol/mod.ts';
 import { type Answer, type Handlers, NO_ANSWER } from '../../remoting/mod.ts';
 import { DiskError, formatAddress } from '../../runtime/mod.ts';
-import { sentBytes } from '../security/users/rate-quotas.ts';
+import { sentBytes } from '../security/quotas/rate-quotas.ts';
 import { FAQ, requireSent } from '../storing/append-failures.ts';
 import { requirePrimarySite } from '../storing/role.ts';
 import { createForGroup, createForSend } from '../tables/topics/auto-create.ts';

@@ -5,6 +5,8 @@ export interface Archive {
   /** Undefined while the archive is not used. */
   readonly search: ArchiveSearch | undefined;
   readonly pastEnds: ArchivedEnds;
+  /** For how long it keeps the messages of a topic without `retention.hours`; 0 if it keeps none. */
+  readonly usualHours: number;
 }
 
 export interface ArchiveSearch {

@@ -47,6 +47,7 @@ function undone(from: number, appendedEnd: number): Promise<number[]> {
   return simulated(1, ({ clock }) => {
     const log = new Log(appendedEnd);
     const intake = new Intake({
+      reopen: () => false,
       clock,
       log,
       answer: new SendAnswer({ storeHost: Buffer.alloc(8), region: 'here', traceOn: true }),

@@ -57,6 +57,8 @@ export interface IntakeParts {
   /** The timeout of waiting sends, and the code that they are answered with when it expires. */
   readonly sendTimeout: () => SendTimeout;
   readonly schedule: () => void;
+  /** Tries to reopen a closed topic, and returns true if that worked at once. */
+  readonly reopen: (topic: string) => boolean;
   /** Whether several tenants are active and must share fairly. `onCopy` charges a tenant for a copy. */
   readonly isShared?: () => boolean;
   readonly onCopy?: (topic: string, bytes: number) => void;
@@ -71,8 +73,6 @@ export class Intake {
   readonly output: Appended = new Appended();
   readonly times: SendTimes = new SendTimes();
   readonly spans: MessageSpans | undefined;
-  /** Set by the journal. Tries to reopen a closed topic, and returns true if that worked at once. */
-  reopen: (topic: string) => boolean = () => false;
   readonly #parts: IntakeParts;
   readonly #log: AppendStore;
   readonly #counts: SendCounts;
@@ -159,7 +159,7 @@ export class Intake {
   /** Stores `input` in `topic`. Unless the result is `stored`, nothing has changed. */
   append(topic: Topic): AppendStatus {
     if (this.#written.isFull || this.#safe.isFull) return 'busy';
-    if (this.input.topic?.isClosed === true && !this.reopen(topic.name)) return 'busy';
+    if (this.input.topic?.isClosed === true && !this.#parts.reopen(topic.name)) return 'busy';
     const { output } = this;
     this.#log.append(this.input, output);
     if (output.status !== 'stored') return output.status;

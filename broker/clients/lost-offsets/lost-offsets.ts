@@ -26,7 +26,6 @@ import {
 import type { ServerConnection } from '../../../remoting/mod.ts';
 import { type Clock, type Log, SampledWarning, type Timer } from '../../../runtime/mod.ts';
 import type { QueueStore } from '../../../store/mod.ts';
-import { type RetentionOptions, usualRetentionHours } from '../../features/tier/options.ts';
 import type { FindArchive } from '../../storing/archive.ts';
 import type { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';
 import type { GroupQueue, Queue } from '../../tables/offsets/group-queue.ts';
@@ -39,8 +38,8 @@ import { SavedCommits } from './saved-commits.ts';
 import { TrustedGroups } from './trusted-groups.ts';
 
 const HOUR_MS = 3_600_000;
-/** Caps the duration of the checks, which slow pulls. Tiered storage can keep messages for months. */
-const TIERED_WATCH_HOURS_MAX = 72;
+/** Caps the duration of the checks, which slow pulls. An archive can keep messages for months. */
+const ARCHIVED_WATCH_HOURS_MAX = 72;
 const TICK_MS = 10_000;
 /** Each table may have one entry per this much memory. An entry really needs about a tenth of it. */
 const MEMORY_PER_ENTRY = 4096;
@@ -51,7 +50,7 @@ const LIMITED_COMMIT =
 export interface LostOffsetsParts {
   readonly clock: Clock;
   readonly log: Log;
-  readonly config: RetentionOptions;
+  readonly config: { readonly fileReservedTime: number };
   readonly memoryBytes: number;
   readonly findArchive: FindArchive;
   readonly store: QueueStore;
@@ -97,8 +96,9 @@ export class LostOffsets {
   start(): void {
     const { clock, config, offsets, replication } = this.#parts;
     const { lossTables } = offsets;
-    const tieredHours = Math.min(TIERED_WATCH_HOURS_MAX, usualRetentionHours(config));
-    const retentionMs = Math.max(config.fileReservedTime, tieredHours) * HOUR_MS;
+    const archive = this.#parts.findArchive();
+    const archivedHours = Math.min(ARCHIVED_WATCH_HOURS_MAX, archive?.usualHours ?? 0);
+    const retentionMs = Math.max(config.fileReservedTime, archivedHours) * HOUR_MS;
     const entry = lossAfter(lossTables.last, replication, clock.wallMs(), retentionMs);
     this.#save(entry);
     if (entry.watch === undefined) return;

@@ -26,7 +26,7 @@ import type { RequestModes } from './request-modes.ts';
 type Names = 'QUERY_ASSIGNMENT' | 'SET_MESSAGE_REQUEST_MODE' | 'GET_ALL_MESSAGE_REQUEST_MODE';
 
 export interface AssignmentParts
-  extends Pick<PopParts, 'canaries' | 'config' | 'groups' | 'topics'> {
+  extends Pick<PopParts, 'versions' | 'config' | 'groups' | 'topics'> {
   readonly modes: RequestModes;
   readonly metadata: SavedTables;
   readonly otherBrokers: Pick<OtherBrokers, 'findRoute'>;
@@ -35,14 +35,14 @@ export interface AssignmentParts
 export function assignmentHandlers(
   parts: AssignmentParts,
 ): Pick<Handlers<typeof brokerRequests>, Names> {
-  const { canaries, config, groups, metadata, modes, otherBrokers, topics } = parts;
+  const { versions, config, groups, metadata, modes, otherBrokers, topics } = parts;
   return {
     QUERY_ASSIGNMENT: async ({ body }) => {
       const request = assignmentRequest.decode(body);
       const route = await otherBrokers.findRoute(request.topic);
       const asking = askingOf(parts, request);
       const { clientId: asker, consumerGroup: group } = request;
-      const members = canaries.membersOf(group, canaries.versionOf(group, asker));
+      const members = versions.membersOf(group, versions.versionOf(group, asker));
       const clientIds = [...new Set(Array.from(members, ({ clientId }) => clientId))];
       const getsAll = request.messageModel === 'BROADCASTING' || !config.serverLoadBalancerEnable;
       const all = route && readableQueues(request.topic, route);

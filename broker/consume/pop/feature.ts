@@ -1,8 +1,10 @@
 /** POP: the broker hands out single messages, and repeats those that nobody acknowledges. */
+
 import { orderInfoTable, requestModeTable } from '../../../protocol/bodies/mod.ts';
-import { openCanary } from '../../features/canary/feature.ts';
+import { openClients } from '../../clients/feature.ts';
 import type { Sharing } from '../../kernel/hooks.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
+import { openQuotas } from '../../security/quotas/feature.ts';
 import { openTimers } from '../../send/timers/feature.ts';
 import { modeLines } from '../../tables/files/line-formats.ts';
 import { withJavaNumbers } from '../../tables/files/metadata-file.ts';
@@ -23,13 +25,14 @@ interface Shared {
 export function openPop(kernel: Kernel): Sharing<Shared> {
   const { features, internalErrors, role } = kernel;
   const { modes, orders } = declareTables(kernel);
-  const { canaries } = features.require(openCanary);
+  const { versions } = features.require(openClients);
   const firstOffsets = new FirstOffsets(kernel);
   const pop = new PopService({
     ...kernel,
     ...features.require(openTimers),
-    quotas: kernel.receiveQuotas,
-    canaries,
+    quotas: features.require(openQuotas).receiveQuotas,
+    diskLimits: kernel.findLimits().disk,
+    versions,
     orders,
   });
   // After the timers, whose state it needs.
@@ -40,7 +43,7 @@ export function openPop(kernel: Kernel): Sharing<Shared> {
     handlers: {
       ...popHandlers(pop, firstOffsets),
       ...ackHandlers(pop),
-      ...assignmentHandlers({ ...kernel, canaries, modes }),
+      ...assignmentHandlers({ ...kernel, versions, modes }),
     },
     info() {
       const { unacked } = pop;
@@ -48,6 +51,7 @@ export function openPop(kernel: Kernel): Sharing<Shared> {
       return { popUnackedMessages: String(unacked), popTimerNotes: String(pop.waitingNotes) };
     },
     services: { serving: { stop: () => void pop.finish() } },
+    listOtherReaders: () => pop.state?.byReader,
     isBusy: () => !pop.finish(),
     releaseHeld: (connection) => pop.polls.held.giveUpOn(connection),
     forgetTopic: ({ name }) => modes.forgetTopic(name),

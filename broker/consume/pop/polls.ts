@@ -19,8 +19,8 @@ export interface Poll {
   readonly queueId: number;
   /** If one poll in a list finds nothing, the other polls of the same kind are not tried. */
   readonly kind: string;
-  /** Canary and stable polls are different kinds. A function, because the canary rule can change. */
-  isCanary(): boolean;
+  /** The polls of each version of a group are a kind of their own. A client's version can change. */
+  versionOf(): string;
   readonly connection: ServerConnection;
   readonly filter: FilterKind;
   readonly filterLength: number;
@@ -75,7 +75,7 @@ export class Polls {
     const known = this.#lines.get(`${poll.topic}@${poll.group}`);
     if ((known?.polls.size ?? 0) >= config.popPollingSize) return false;
     const held = new HeldPoll(poll, known ?? newLine(poll));
-    const tenant = heldMemory.tenants?.findOwner(poll.group);
+    const tenant = heldMemory.findOwners().findOwner(poll.group);
     if (!this.held.hold(held, clock.monotonicMs() + waitMs, tenant)) return false;
     const { line } = held;
     if (known === undefined) this.#addLine(line);
@@ -126,7 +126,7 @@ export class Polls {
     const emptyKinds = new Set<string>();
     for (const held of line.polls) {
       const { poll } = held;
-      const kind = poll.isCanary() ? `canary ${poll.kind}` : poll.kind;
+      const kind = `${poll.versionOf()} ${poll.kind}`;
       if (emptyKinds.has(kind)) continue;
       const outcome = poll.attempt();
       if (outcome === 'ended') this.held.release(held);

@@ -37,7 +37,7 @@ export function take(
   parts: PopParts,
   { journal, state }: ServedSession,
   options: PopOptions,
-  { assignment, batches, rest }: Selection,
+  { divided, batches, rest }: Selection,
 ): PopAnswer {
   const { clock, config, delivered, random } = parts;
   const { attemptId, group, invisibleMs, isOrdered, topic } = options;
@@ -67,7 +67,7 @@ export function take(
     }
     journal.keepMessage(stored, readLong(records, RECORD.logOffset));
     delivered.pulled(queue.topic, group, { messages: offsets.length, bytes: records.length });
-    if (assignment !== undefined) parts.canaries.noteDelivered(group, assignment, offsets.length);
+    divided?.noteDelivered(offsets.length);
     delivered.spans?.delivered([records], group, options.remote);
     parts.quotas.count(topic, options.userName, offsets.length, records.length);
     starts.push(`${retry} ${queueId} ${startOffset}`);

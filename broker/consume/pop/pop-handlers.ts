@@ -127,7 +127,7 @@ function popSearch(
     attemptId: attemptOf(header),
     isPeek: false,
     isNew,
-    client: { id: parts.canaries.findClientId(group, connection, command.fields) },
+    client: { id: parts.consumers.findClientId(group, connection, command.fields) },
     bytesMax: () => connection.answerBytesMax,
     invisibleMs: invisibleTime,
     userName,
@@ -177,7 +177,7 @@ function notificationSearch(
     filteredMax: parts.config.maxMessageFilterNumForNotification,
     isOrdered: header.order === true,
     attemptId: attemptOf(header),
-    client: { id: parts.canaries.findClientId(header.consumerGroup, connection, command.fields) },
+    client: { id: parts.consumers.findClientId(header.consumerGroup, connection, command.fields) },
   };
   return {
     loading: undefined,
@@ -261,10 +261,9 @@ function poll<T>(
   const byTags = filterLength > '*'.length ? 'tags' : 'none';
   const filter = isSql ? 'properties' : byTags;
   const giveUp = (): void => resolve(search.nothing(false));
-  const isCanary = (): boolean =>
-    pop.parts.canaries.versionOf(group, search.client?.id) === 'canary';
+  const versionOf = (): string => pop.parts.versions.versionOf(group, search.client?.id);
   const isHeld = pop.polls.hold(
-    { topic, group, queueId, kind, isCanary, connection, filter, filterLength, attempt, giveUp },
+    { topic, group, queueId, kind, versionOf, connection, filter, filterLength, attempt, giveUp },
     waitMs,
     first,
   );

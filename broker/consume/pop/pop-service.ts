@@ -68,7 +68,6 @@ export class PopService implements LogTable {
       },
       apply: (message) => this.#next.journal.apply(message),
     });
-    parts.offsetLimit.popReaders = () => this.state?.byReader;
     store.observe({ onArrival: (queue) => this.#onArrival(queue) });
   }
 

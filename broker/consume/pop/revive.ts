@@ -80,7 +80,7 @@ export class Revive {
 
   /** Copies as many due messages as one turn allows. Returns false if it must wait for the store. */
   run(): boolean {
-    const { clock, diskShares, random, store } = this.#parts;
+    const { clock, diskLimits, random, store } = this.#parts;
     if (this.#isTierLoading && clock.monotonicMs() < this.#tierUntilMs) return false;
     const nowMs = clock.wallMs();
     const logEnd = store.appendedEnd + COPIES_PER_TURN.bytes;
@@ -88,7 +88,7 @@ export class Revive {
     for (let count = 0; count < countMax && store.appendedEnd < logEnd; count++) {
       const checkpoint = this.#state.firstDue;
       if (checkpoint === undefined || checkpoint.dueMs > nowMs) break;
-      if (diskShares.holdsRetries(checkpoint.queue.group)) {
+      if (diskLimits.holdsRetries(checkpoint.queue.group)) {
         this.#state.postponeFirst(nowMs + ROOM_MS);
         continue;
       }
@@ -209,7 +209,7 @@ export class Revive {
   }
 
   #copy(checkpoint: Checkpoint, offset: number, record: RecordView | undefined): boolean {
-    const { config, diskShares, intake, log, metrics, schedule, topics } = this.#parts;
+    const { config, diskLimits, intake, log, metrics, schedule, topics } = this.#parts;
     const { topic, group, queueId } = checkpoint.queue;
     const retries = topics.find(this.#retryTopicOf(checkpoint)) ?? this.#createTopics(checkpoint);
     const target = { topic: retries, queueId: config.useSeparateRetryQueue ? queueId : 0 };
@@ -225,7 +225,7 @@ export class Revive {
     if (status !== undefined && TEMPORARY.includes(status)) return false;
     if (status === 'stored') {
       intake.spans?.copied({ group });
-      diskShares.countRetry(group, intake.output.logEnd - intake.output.logOffset);
+      diskLimits.countRetry(group, intake.output.logEnd - intake.output.logOffset);
       metrics.rocketmq_pop_revive_retry_messages_total
         .labelled({ topic, consumer_group: group, put_status: 'PUT_OK' })
         .add(1);

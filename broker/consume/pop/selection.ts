@@ -7,12 +7,12 @@
  * group's polls when it ends. Until then the selection is empty, so that slow reads do not distort the
  * priorities or the share of each queue. After `PATIENCE_MS`, the other queues are served anyway.
  */
+
 import { groupAttribute, type VersionAhead } from '../../../protocol/bodies/mod.ts';
 import { PROPERTY, realTopicOf } from '../../../protocol/mod.ts';
 import { type ConsumeQueue, LOADING, QueueQuery, QueueRead } from '../../../store/mod.ts';
+import type { DividedPop, DividedQueue } from '../../clients/consumer-versions.ts';
 import { recordFilter } from '../../clients/filters/record-filter.ts';
-import { ASSIGN_AGAIN_MS, type Assignment } from '../../features/canary/canaries.ts';
-import { PoppedVersions } from '../../features/canary/popped-versions.ts';
 import type { Topic } from '../../tables/topics/topic.ts';
 import { offsetsIn } from './message-bits.ts';
 import { isSameAttempt, lockedUntilMs } from './order-lock.ts';
@@ -37,7 +37,7 @@ export interface ReadOptions extends Reader {
   readonly isPeek: boolean;
   /** Whether the group may have no positions yet. */
   readonly isNew: boolean;
-  /** Absent for a peek, which sees both stable and canary messages. `id` is undefined if unknown. */
+  /** Absent for a peek, which sees the messages of all versions. `id` is undefined if unknown. */
   readonly client?: { readonly id: string | undefined };
 }
 
@@ -96,7 +96,7 @@ export class Selection {
   againMs: number = Number.POSITIVE_INFINITY;
   /** Set if a queue is loading messages that may belong in this selection. */
   loading: Loading | undefined;
-  readonly assignment: Assignment | undefined;
+  readonly divided: DividedPop | undefined;
   readonly #parts: PopParts;
   readonly #polls: Selecting['polls'];
   readonly #before: Loading | undefined;
@@ -110,8 +110,8 @@ export class Selection {
   #isIncomplete = false;
   #messages = 0;
   #misses = 0;
-  /** The stable and canary positions in the queue that is being read. */
-  #versions: PoppedVersions | undefined;
+  /** The positions of the group's versions in the queue that is being read. */
+  #versions: DividedQueue | undefined;
 
   constructor(
     { parts, polls }: Selecting,
@@ -125,10 +125,8 @@ export class Selection {
     this.#options = options;
     this.#before = before;
     const { client, group, topic } = options;
-    this.assignment = client && parts.canaries.assign(group, topic.name, client.id);
-    // Search again soon, so that a waiting canary counts as alive, and stable consumers notice a dead
-    // canary.
-    if (this.assignment !== undefined) this.#retryAfter(ASSIGN_AGAIN_MS);
+    this.divided = client && parts.versions.beginPop(group, topic.name, client.id);
+    if (this.divided !== undefined) this.#retryAfter(this.divided.againMs);
     this.#seed = before?.seed ?? parts.random.below(SEEDS);
     this.#isByPriority = this.#drawsPriority();
     if (!options.isNew || !this.#loadsStarts()) this.#selectAll();
@@ -292,13 +290,10 @@ export class Selection {
 
   /** Returns the offset at which this consumer reads the queue. */
   #begin(queue: GroupQueue): number {
-    const { assignment } = this;
-    const { ahead, next = 0 } = queue;
-    this.#versions = undefined;
-    if (assignment === undefined && ahead === undefined) return next;
     const { isOrdered } = this.#options;
-    this.#versions = PoppedVersions.find(this.#parts, queue, { assignment, isOrdered });
-    return this.#versions?.start ?? next;
+    this.#versions =
+      this.divided?.beginQueue(queue, isOrdered) ?? this.#parts.versions.catchUp(queue, isOrdered);
+    return this.#versions?.start ?? queue.next ?? 0;
   }
 
   #positionAfter(stored: ConsumeQueue, offset: number) {

@@ -47,7 +47,7 @@ export class GroupQueue {
   /** The committed offset as POP last saw it. Used to detect a change by another request. */
   committed: number | undefined = undefined;
   lock: OrderInfo | undefined = undefined;
-  /** See `canary/popped-versions.ts`. */
+  /** How far one version of the group is ahead of the other. */
   ahead: VersionAhead | undefined = undefined;
   readonly checkpoints: Map<string, Checkpoint> = new Map();
   /** Due checkpoints for whose retries the disk has no room. Pops take their messages from here. */

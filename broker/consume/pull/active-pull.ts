@@ -103,7 +103,7 @@ export class ActivePull extends HeldPull {
     return this.#matches === undefined ? 'none' : 'tags';
   }
 
-  get mayHaveCanary(): boolean {
+  get mayBeDivided(): boolean {
     return this.#permit.mode !== undefined;
   }
 
@@ -111,11 +111,11 @@ export class ActivePull extends HeldPull {
   start(): void {
     const { lostOffsets, quotas } = this.#parts;
     quotas.requireCredit(this.#permit.topic, this.#userName);
-    const { canary, connection, offset } = this.#parameters;
+    const { divided, connection, offset } = this.#parameters;
     const setBack =
-      lostOffsets.isWatching && canary === undefined
+      lostOffsets.isWatching && divided === undefined
         ? lostOffsets.checkPull(this.#place, offset, connection, this.#terms.isLite)
-        : canary?.move;
+        : divided?.move;
     if (setBack !== undefined) {
       this.#moveTo(this.queue, setBack.to, setBack.status);
       this.#answer();
@@ -163,7 +163,7 @@ export class ActivePull extends HeldPull {
   #hold(): boolean {
     const terms = this.#terms;
     const { heldMemory, polling } = this.#parts;
-    const tenant = heldMemory.tenants?.findOfUser(this.#userName);
+    const tenant = heldMemory.findOwners().findOfUser(this.#userName);
     terms.heldPulls++;
     terms.share ??= heldMemory.take(this.connection.remote, terms.bytes, tenant);
     if (terms.share !== undefined && polling.hold(this, tenant)) return true;
@@ -261,7 +261,7 @@ export class ActivePull extends HeldPull {
   #setFilters({ subscription, expression }: PullPermit): void {
     this.#matches = filterOf(subscription);
     const accepts = expression && recordFilter(this.#parts.store.properties, expression);
-    this.#accepts = this.#parameters.canary?.filter?.after(accepts) ?? accepts;
+    this.#accepts = this.#parameters.divided?.filter?.after(accepts) ?? accepts;
   }
 
   /** Sends the refusal directly, because the dispatcher has finished with this request. */
@@ -286,7 +286,7 @@ export class ActivePull extends HeldPull {
     }
     this.#fillQuery();
     store.read(query, read);
-    this.#parameters.canary?.filter?.limit(read, this.#offset);
+    this.#parameters.divided?.filter?.limit(read, this.#offset);
     this.#status = read.status;
     // A slave must not correct the reader's offset, because the reader may just be ahead of the slave.
     const wouldMove =
@@ -329,7 +329,7 @@ export class ActivePull extends HeldPull {
     const { coldReads, lostOffsets, offsets, delivered, pullers, store } = this.#parts;
     if ((read.isFarBehind && this.#waitsForPeriod()) || this.#waitsForDisk()) return;
     const { group, topic } = this.#terms;
-    const { canary, connection, offset, queueId } = this.#parameters;
+    const { divided, connection, offset, queueId } = this.#parameters;
     const { nextOffset, messages } = read;
     if (read.bytes > connection.answerBytesMax) {
       // Refuse, as the answer does not fit now. The client reads its pending answers before it retries.
@@ -361,7 +361,7 @@ export class ActivePull extends HeldPull {
     delivered.pulledFromLog(topic, group, read, connection.remote);
     if (read.isFarBehind) coldReads.noteRead(group, read.bytes);
     const code = codeOf(outcome.status, outcome.offset);
-    canary?.noteAnswer(code, nextOffset, messages);
+    divided?.noteAnswer(code, nextOffset, messages);
     this.#time(code);
   }
 

@@ -61,7 +61,7 @@ export function fastPull(parts: PullHandlerParts, name: PullName): FastHandler {
         startMs,
         deadlineMs: deadlineOf(parts, startMs, sysFlag, suspendMs),
       });
-      if (pull.mayHaveCanary) return false;
+      if (pull.mayBeDivided) return false;
       if ((sysFlag & PULL_FLAG.commitOffset) !== 0 && commitOffset >= 0) {
         commit(terms, queueId, commitOffset, connection);
       }

@@ -3,11 +3,11 @@
 import { requestSeries } from '../../../remoting/mod.ts';
 import { openClients } from '../../clients/feature.ts';
 import { SubscriptionRefresh } from '../../clients/subscription-refresh.ts';
-import { openCanary } from '../../features/canary/feature.ts';
 import type { Feature } from '../../kernel/hooks.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { remembered } from '../../kernel/request-times.ts';
 import type { BrokerMeter } from '../../metrics.ts';
+import { openQuotas } from '../../security/quotas/feature.ts';
 import { coldReadHandlers } from './cold-read-handlers.ts';
 import { ColdReads } from './cold-reads.ts';
 import { fastPull } from './fast-pull.ts';
@@ -27,10 +27,10 @@ export function openPull(kernel: Kernel): Feature {
   const subscriptionRefresh = new SubscriptionRefresh(features.require(openClients));
   const parts = {
     ...kernel,
-    quotas: kernel.receiveQuotas,
+    quotas: features.require(openQuotas).receiveQuotas,
     times: timePulls(metrics),
     knownTerms: new KnownTerms(),
-    canaryPulls: features.require(openCanary).canaryPulls,
+    versions: features.require(openClients).versions,
     coldReads,
     zoneReads,
     subscriptionRefresh,

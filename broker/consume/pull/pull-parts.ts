@@ -1,15 +1,16 @@
 /** The types that an active pull uses: its dependencies, and the parameters of the request. */
+
 import type { ServerConnection } from '../../../remoting/mod.ts';
 import type { Clock } from '../../../runtime/mod.ts';
 import type { DeliveryStore } from '../../../store/mod.ts';
+import type { DividedPull } from '../../clients/consumer-versions.ts';
 import type { DeliveryCounts } from '../../clients/delivery-counts.ts';
 import type { HeldMemory } from '../../clients/held-memory.ts';
 import type { LongPolling } from '../../clients/long-polling.ts';
 import type { LostOffsets } from '../../clients/lost-offsets/lost-offsets.ts';
 import type { Pullers } from '../../clients/readers/pullers.ts';
 import type { BrokerConfig } from '../../config.ts';
-import type { CanaryPull } from '../../features/canary/canary-pulls.ts';
-import type { RateQuotas } from '../../security/users/rate-quotas.ts';
+import type { RateQuotas } from '../../security/quotas/rate-quotas.ts';
 import type { BrokerRole } from '../../storing/role.ts';
 import type { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';
 import type { ColdReads } from './cold-reads.ts';
@@ -50,7 +51,7 @@ export interface PullParameters extends Asked {
   readonly startMs: number;
   /** 0 if the pull must not wait. */
   readonly deadlineMs: number;
-  readonly canary?: CanaryPull;
+  readonly divided?: DividedPull;
   /** Changes the outcome, as for a logical queue of a static topic. */
   readonly translate?: (outcome: Outcome) => Outcome;
 }

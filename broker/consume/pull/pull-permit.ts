@@ -2,10 +2,12 @@
  * Decides what a pull may read: all checks in RocketMQ's order, with its codes. A waiting pull is
  * checked again when it wakes, because group, topic and subscription may have changed.
  */
+
 import type { SubscriptionGroupConfig } from '../../../protocol/bodies/mod.ts';
 import type { Evaluate } from '../../../protocol/mod.ts';
 import { Failure, type Int64, PERMISSION } from '../../../protocol/mod.ts';
 import { type Address, formatAddress } from '../../../runtime/mod.ts';
+import type { ConsumerVersions } from '../../clients/consumer-versions.ts';
 import type { Consumers } from '../../clients/consumers.ts';
 import { requireExpression } from '../../clients/filters/required-expression.ts';
 import {
@@ -15,7 +17,6 @@ import {
   tagSubscription,
 } from '../../clients/subscription.ts';
 import type { BrokerConfig } from '../../config.ts';
-import type { CanaryPulls } from '../../features/canary/canary-pulls.ts';
 import { type BrokerRole, requirePrimarySite } from '../../storing/role.ts';
 import type { SubscriptionGroups } from '../../tables/groups/subscription-groups.ts';
 import type { Topic } from '../../tables/topics/topic.ts';
@@ -28,7 +29,7 @@ export interface PermitParts {
   readonly groups: SubscriptionGroups;
   readonly consumers: Consumers;
   readonly role: Pick<BrokerRole, 'isMaster' | 'isNew' | 'isStandby'>;
-  readonly canaryPulls: Pick<CanaryPulls, 'findMode'>;
+  readonly versions: Pick<ConsumerVersions, 'findMode'>;
 }
 
 /** The lookups that the checks need. Light queues are in no table, so they have their own lookups. */
@@ -67,8 +68,8 @@ export interface PullPermit {
   readonly subscription: Subscription;
   /** The filter by properties; undefined if the subscription filters by tags. */
   readonly expression: Evaluate | undefined;
-  /** Undefined unless a canary changes how the pull is served. */
-  readonly mode: ReturnType<CanaryPulls['findMode']>;
+  /** Undefined unless the group is divided into versions. */
+  readonly mode: ReturnType<ConsumerVersions['findMode']>;
 }
 
 const FAQ = '\nSee https://rocketmq.apache.org/docs/bestPractice/06FAQ for further details.';
@@ -92,11 +93,11 @@ export function permitPull(
       : (before?.subscription ?? statedSubscription(terms, filter));
   const isKnown = before?.subscription === subscription;
   const expression = isKnown ? before.expression : expressionOf(parts, subscription, terms);
-  const mode = parts.canaryPulls.findMode(terms.group, terms.topic);
+  const mode = parts.versions.findMode(terms.group, terms.topic);
   return { group, topic, subscription, expression, mode };
 }
 
-/** Refuses a waiting pull if the group's canary rule has changed since the pull began. */
+/** Refuses a waiting pull if the division of its group has changed since the pull began. */
 export function requireMode(now: PullPermit['mode'], before: PullPermit['mode']): void {
   if (now === before) return;
   throw new Failure('FlowControl', 'The canary of this group has changed: pull again');

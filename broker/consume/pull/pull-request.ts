@@ -4,7 +4,6 @@ import { PULL_FLAG } from '../../../protocol/mod.ts';
 import type { OtherBrokers } from '../../clients/peers/other-brokers.ts';
 import type { SubscriptionRefresh } from '../../clients/subscription-refresh.ts';
 import type { BrokerConfig } from '../../config.ts';
-import type { CanaryPulls } from '../../features/canary/canary-pulls.ts';
 import type { OffsetLimit } from '../../tables/offsets/offset-limit.ts';
 import type { KnownTerms } from './known-terms.ts';
 import type { PullParts } from './pull-parts.ts';
@@ -17,7 +16,6 @@ export interface PullHandlerParts extends PullParts, PermitParts {
   readonly otherBrokers: OtherBrokers;
   readonly subscriptionRefresh: SubscriptionRefresh;
   readonly knownTerms: KnownTerms;
-  readonly canaryPulls: CanaryPulls;
   readonly offsetLimit: OffsetLimit;
 }
 

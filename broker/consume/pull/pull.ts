@@ -1,10 +1,20 @@
 /** Pull requests: checked, then answered with messages or held until some arrive. */
-import { type brokerRequests, CLIENT_ID, isOneway, PULL_FLAG } from '../../../protocol/mod.ts';
+
+import {
+  type brokerRequests,
+  CLIENT_ID,
+  isOneway,
+  MASTER_ID,
+  PULL_FLAG,
+} from '../../../protocol/mod.ts';
 import { type Handler, type Handlers, NO_ANSWER, type Request } from '../../../remoting/mod.ts';
+import { sleep } from '../../../runtime/mod.ts';
+import type { DividedPull } from '../../clients/consumer-versions.ts';
 import { hasElections } from '../../config.ts';
 import { ActivePull } from './active-pull.ts';
-import { startCanaryPull } from './canary-pull.ts';
 import { pullLogical } from './logical-pull.ts';
+import type { PullParameters } from './pull-parts.ts';
+import { requireMode } from './pull-permit.ts';
 import { deadlineOf, type PullHandlerParts, type PullName } from './pull-request.ts';
 import { PullTerms } from './pull-terms.ts';
 
@@ -31,7 +41,7 @@ export function pullHandlers(parts: PullHandlerParts): Pick<Handlers<Table>, Pul
     });
     const terms = parts.knownTerms.of(command.fields, stated);
     if (mapping === undefined || lo === false) return pullPhysical(parts, request, terms);
-    parts.canaryPulls.requireStable(consumerGroup, topic, { connection, fields: command.fields });
+    parts.versions.requireStable(consumerGroup, topic, { connection, fields: command.fields });
     return pullLogical(parts, request, terms, mapping);
   };
   return { PULL_MESSAGE: pull, LITE_PULL_MESSAGE: pull };
@@ -47,19 +57,19 @@ function pullPhysical(
   const { mode, topic } = terms.permit(queueId, connection.remote);
   const hasCommit = (sysFlag & PULL_FLAG.commitOffset) !== 0 && header.commitOffset >= 0;
   const commitOffset = hasCommit ? header.commitOffset : undefined;
-  const canary =
+  const divided =
     mode === undefined || terms.isPhysical
       ? undefined
-      : parts.canaryPulls.begin(place, topic, {
+      : parts.versions.beginPull(place, topic, {
           connection,
           fields: command.fields,
           offset,
           commitOffset,
         });
-  if (canary === undefined && hasCommit) {
+  if (divided === undefined && hasCommit) {
     parts.lostOffsets.commit(place, header.commitOffset, connection);
   }
-  if (isOneway(command) && !(canary instanceof Promise)) return NO_ANSWER;
+  if (isOneway(command) && !(divided instanceof Promise)) return NO_ANSWER;
   const startMs = parts.clock.monotonicMs();
   const asked = {
     connection,
@@ -73,9 +83,33 @@ function pullPhysical(
     startMs,
     deadlineMs: deadlineOf(parts, startMs, sysFlag, header.suspendTimeoutMillis),
   };
-  if (canary !== undefined) return startCanaryPull(parts, terms, asked, canary);
+  if (divided instanceof Promise) return divided;
+  if (divided !== undefined) return startDivided(parts, terms, asked, divided);
   new ActivePull(parts, terms, asked).start();
   return NO_ANSWER;
+}
+
+function startDivided(
+  parts: PullHandlerParts,
+  terms: PullTerms,
+  asked: PullParameters,
+  divided: DividedPull,
+): typeof NO_ANSWER | Promise<typeof NO_ANSWER> {
+  const { connection, deadlineMs, startMs } = asked;
+  const { mode } = terms.permit(asked.queueId, connection.remote);
+  const start = (): typeof NO_ANSWER => {
+    requireMode(terms.permit(asked.queueId, connection.remote).mode, mode);
+    new ActivePull(parts, terms, {
+      ...asked,
+      divided,
+      deadlineMs: divided.waitMsMax === 0 ? 0 : Math.min(deadlineMs, startMs + divided.waitMsMax),
+      // Keep the consumer on the master, because only the master knows what each consumer was given.
+      translate: (outcome) => ({ ...outcome, nextBrokerId: MASTER_ID }),
+    }).start();
+    return NO_ANSWER;
+  };
+  if (divided.pauseMs === 0 || deadlineMs === 0) return start();
+  return sleep(parts.clock, divided.pauseMs).then(() => connection.goOn(true, start));
 }
 
 /** The client's zone. Undefined without elections, because zone reads need to know who is in sync. */

@@ -1,5 +1,5 @@
 /** The offsets of queues, and what must wait for their readers: removed queues and tombstones. */
-import { openCanary } from '../../features/canary/feature.ts';
+import { openClients } from '../../clients/feature.ts';
 import type { Sharing } from '../../kernel/hooks.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { openPop } from '../pop/feature.ts';
@@ -20,11 +20,12 @@ export function openQueues(kernel: Kernel): Sharing<Shared> {
   store.compaction.findReaders = (queue) => findTombstoneReaders(parts, queue);
   const ordinary = offsetHandlers({
     ...parts,
-    canaryPulls: features.require(openCanary).canaryPulls,
+    versions: features.require(openClients).versions,
     isCatchingUp: () => replication.isCatchingUp,
   });
   return {
     shared: { queueRemovals },
+    grantQueues: (requested) => queueRemovals.grant(requested),
     handlers: logicalOffsetHandlers({ ...kernel, ordinary }),
   };
 }

@@ -1,18 +1,18 @@
 /** Requests about offsets: the committed offsets of groups, and the ends of queues. */
+
 import {
   type brokerRequests,
   Failure,
   type RequestHeader,
-  type WireFields,
 } from '../../../protocol/mod.ts';
-import type { Handlers, ServerConnection } from '../../../remoting/mod.ts';
+import type { Handlers } from '../../../remoting/mod.ts';
 import { andThen } from '../../../runtime/mod.ts';
 import type { ConsumeQueue, SearchStore } from '../../../store/mod.ts';
+import type { ConsumerVersions } from '../../clients/consumer-versions.ts';
 import { answerToCommit, type LostOffsets } from '../../clients/lost-offsets/lost-offsets.ts';
 import { isYoung } from '../../clients/progress.ts';
 import type { SubscriptionGroups } from '../../tables/groups/subscription-groups.ts';
 import type { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';
-import type { GroupQueue } from '../../tables/offsets/group-queue.ts';
 import type { OffsetLimit } from '../../tables/offsets/offset-limit.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
 
@@ -23,14 +23,7 @@ export interface OffsetParts {
   readonly offsets: ConsumerOffsets;
   readonly offsetLimit: OffsetLimit;
   readonly lostOffsets: LostOffsets;
-  /** `commit` returns false if the group has no canary, so that the commit is an ordinary one. */
-  readonly canaryPulls: {
-    commit(
-      place: GroupQueue,
-      offset: number,
-      sender: { connection: ServerConnection; fields: WireFields },
-    ): boolean;
-  };
+  readonly versions: ConsumerVersions;
   /** Implemented in `queues/`. */
   readonly firstOffsets: {
     noteArrival(topic: string, group: string): void;
@@ -68,7 +61,7 @@ export function offsetHandlers(parts: OffsetParts): Pick<Handlers<typeof brokerR
       requireValidCommit(parts, header);
       parts.offsetLimit.requireRoomForTopic(topic, consumerGroup);
       const place = { topic, group: consumerGroup, queueId };
-      if (parts.canaryPulls.commit(place, commitOffset, { connection, fields: command.fields })) {
+      if (parts.versions.commit(place, commitOffset, { connection, fields: command.fields })) {
         return {};
       }
       const offset = lostOffsets.limitCommit(place, commitOffset, connection);

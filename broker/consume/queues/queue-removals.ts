@@ -47,7 +47,6 @@ export class QueueRemovals {
 
   constructor(parts: QueueRemovalsParts) {
     this.#parts = parts;
-    parts.topics.grant = (requested) => this.grant(requested);
     parts.topics.listen((changed, removed) => {
       for (const topic of changed) this.#follow(topic);
       for (const topic of removed) this.#closed.delete(topic);

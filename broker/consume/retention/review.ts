@@ -4,6 +4,7 @@
  *
  * Every broker of a group does this, because a replica may need room itself or become the master.
  */
+
 import { DiskError, endOfTurn, inParts, type Runtime } from '../../../runtime/mod.ts';
 import {
   type OldestFile,
@@ -13,7 +14,7 @@ import {
 } from '../../../store/mod.ts';
 import { type Consumers, topicsOfMembers } from '../../clients/consumers.ts';
 import type { BrokerConfig } from '../../config.ts';
-import { isTiering } from '../../features/tier/options.ts';
+import type { FindArchive } from '../../storing/archive.ts';
 import type { Losses } from '../../tables/offsets/losses.ts';
 import type { Topic } from '../../tables/topics/topic.ts';
 import {
@@ -45,6 +46,7 @@ const PAUSE_FACTOR = 50;
 export interface ReviewParts extends BacklogParts, Pick<LightBacklogParts, 'listLiteSubscribers'> {
   readonly runtime: Pick<Runtime, 'clock' | 'disk' | 'internalErrors' | 'log'>;
   readonly config: BrokerConfig;
+  readonly findArchive: FindArchive;
   readonly store: BacklogParts['store'] & RetentionStore;
   readonly consumers: Consumers;
   readonly losses: Losses;
@@ -201,8 +203,9 @@ export class Review {
     }
     const sums = new Map<string, Backlog>();
     const light = new LightBacklogs(parts);
-    // Tiered storage keeps the messages of light queues too.
-    for (const names of isTiering(parts.config) || !hasOldFile ? [] : light.list()) {
+    // An archive keeps the messages of light queues too.
+    const isArchived = (parts.findArchive()?.usualHours ?? 0) > 0;
+    for (const names of isArchived || !hasOldFile ? [] : light.list()) {
       const found = await this.#step(names, (name) => light.measure(name, range));
       if (found === undefined) return undefined;
       for (const backlog of found.flat()) addUp(sums, backlog);

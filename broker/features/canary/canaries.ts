@@ -15,13 +15,7 @@ import {
   type SubscriptionGroupConfig,
   versionOfClient,
 } from '../../../protocol/bodies/mod.ts';
-import {
-  CLIENT_ID,
-  type Evaluate,
-  Failure,
-  readExpression,
-  type WireFields,
-} from '../../../protocol/mod.ts';
+import { type Evaluate, Failure, readExpression } from '../../../protocol/mod.ts';
 import type { ServerConnection } from '../../../remoting/mod.ts';
 import type { Clock } from '../../../runtime/mod.ts';
 import type { ConsumerGroup, Consumers, Member } from '../../clients/consumers.ts';
@@ -80,17 +74,6 @@ export class Canaries {
   /** Returns the same object for as long as the group's rule does not change. */
   findRule(group: string): CanaryRule | undefined {
     return this.#find(group)?.rule;
-  }
-
-  /** Undefined if neither a proxy nor a heartbeat has named the client. */
-  findClientId(
-    group: string,
-    connection: ServerConnection,
-    fields: WireFields,
-  ): string | undefined {
-    return (
-      fields[CLIENT_ID] ?? this.#parts.consumers.find(group)?.members.get(connection)?.clientId
-    );
   }
 
   versionOf(group: string, clientId: string | undefined): ConsumerVersion {

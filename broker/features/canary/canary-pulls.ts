@@ -10,11 +10,13 @@
  * group has consumed all messages from before the canary's end. All other state is in memory. Losing
  * that state only causes duplicates.
  */
+
 import type { ConsumerVersion } from '../../../protocol/bodies/mod.ts';
-import { brokerRequests, Failure, responseCodes, type WireFields } from '../../../protocol/mod.ts';
+import { brokerRequests, Failure, responseCodes } from '../../../protocol/mod.ts';
 import type { ServerConnection } from '../../../remoting/mod.ts';
 import type { Clock } from '../../../runtime/mod.ts';
 import type { ConsumeQueue, DeliveryStore, LogStore } from '../../../store/mod.ts';
+import type { AskedPull, DividedPull, Move, Sender } from '../../clients/consumer-versions.ts';
 import type { Consumers } from '../../clients/consumers.ts';
 import type { LostOffsets } from '../../clients/lost-offsets/lost-offsets.ts';
 import type { QueueLocks } from '../../tables/groups/queue-locks.ts';
@@ -39,7 +41,7 @@ export interface CanaryPullsParts {
   readonly role: { readonly isMaster: boolean };
   readonly store: DeliveryStore & LogStore;
   readonly groups: Pick<SubscriptionGroups, 'peek'>;
-  readonly consumers: Pick<Consumers, 'find'>;
+  readonly consumers: Pick<Consumers, 'find' | 'findClientId'>;
   readonly locks: Pick<QueueLocks, 'findOwner'>;
   readonly offsets: ConsumerOffsets;
   readonly lostOffsets: Pick<LostOffsets, 'findCommit'>;
@@ -47,30 +49,6 @@ export interface CanaryPullsParts {
   /** Resolves when all offset changes so far would survive a failover. */
   readonly whenSafe: () => Promise<void>;
   readonly wake: (queue: ConsumeQueue) => void;
-}
-
-export interface Sender {
-  readonly connection: ServerConnection;
-  readonly fields: WireFields;
-}
-
-export interface AskedPull extends Sender {
-  readonly offset: number;
-  readonly commitOffset: number | undefined;
-}
-
-export interface CanaryPull {
-  readonly filter?: VersionFilter;
-  /** Set if the pull must not read at its offset. The answer then gives the consumer another offset. */
-  readonly move: Move | undefined;
-  readonly pauseMs: number;
-  readonly waitMsMax: number;
-  noteAnswer(code: number, nextOffset: number, messages: number): void;
-}
-
-interface Move {
-  readonly to: number;
-  readonly status: 'OFFSET_RESET' | 'NO_MATCHED_MESSAGE' | 'OFFSET_FOUND_NULL';
 }
 
 /** The state of one group in one topic. It is dropped when the `VersionOffsets` are replaced. */
@@ -112,19 +90,23 @@ export class CanaryPulls {
   /** Refuses a canary consumer of a static topic, because the queues of that topic span brokers. */
   requireStable(group: string, topic: string, { connection, fields }: Sender): void {
     const { canaries } = this.#parts;
-    const clientId = canaries.findClientId(group, connection, fields);
+    const clientId = this.#parts.consumers.findClientId(group, connection, fields);
     if (canaries.versionOf(group, clientId) === 'stable') return;
     throw new Failure('NoPermission', `Cannot pull as a canary: ${topic} is a static topic`);
   }
 
   /**
-   * Returns undefined for an ordinary pull. If it returns a promise, the caller must wait for it and
-   * then repeat the pull. Throws a `Failure` for an unknown client.
+   * Returns undefined for an ordinary pull. A promise refuses the pull once
+   * the client can repeat it. Throws a `Failure` for an unknown client.
    */
-  begin(place: GroupQueue, topic: Topic, pull: AskedPull): CanaryPull | Promise<void> | undefined {
+  begin(
+    place: GroupQueue,
+    topic: Topic,
+    pull: AskedPull,
+  ): DividedPull | Promise<never> | undefined {
     const { canaries, consumers, offsets, role } = this.#parts;
     if (consumers.find(place.group)?.broadcasting.has(pull.connection) === true) return undefined;
-    const clientId = canaries.findClientId(place.group, pull.connection, pull.fields);
+    const clientId = this.#parts.consumers.findClientId(place.group, pull.connection, pull.fields);
     const assigned = canaries.assign(place.group, place.topic, clientId);
     const isUnknown = assigned && offsets.findVersions(place.topic, place.group) === undefined;
     if (isUnknown && !role.isMaster) return nothingAt(pull.offset);
@@ -149,7 +131,7 @@ export class CanaryPulls {
     const { canaries, offsets } = this.#parts;
     const { group, queueId, topic } = place;
     if (this.findMode(group, topic) === undefined) return false;
-    const clientId = canaries.findClientId(group, connection, fields);
+    const clientId = this.#parts.consumers.findClientId(group, connection, fields);
     const versions = offsets.findVersions(topic, group);
     // Without `VersionOffsets`, no consumer has skipped a message yet, so a stable consumer commits as
     // usual. Ignore a canary's commit, because it only repeats the canary's start offset.
@@ -208,10 +190,11 @@ export class CanaryPulls {
     return reading;
   }
 
-  async #makeSafe(reading: Reading): Promise<void> {
+  async #makeSafe(reading: Reading): Promise<never> {
     const { unsafe } = reading;
     await this.#parts.whenSafe();
     if (reading.unsafe === unsafe) reading.unsafe = undefined;
+    throw new Failure('FlowControl', 'The canary of this group is new: pull again');
   }
 
   /**
@@ -227,7 +210,7 @@ export class CanaryPulls {
     return true;
   }
 
-  #plan(queue: PulledQueue, reader: Reader, assignment: Assignment, pull: AskedPull): CanaryPull {
+  #plan(queue: PulledQueue, reader: Reader, assignment: Assignment, pull: AskedPull): DividedPull {
     const { canaries, clock, store } = this.#parts;
     const { messages, versions } = assignment;
     const { place, positionOf } = queue;
@@ -310,7 +293,7 @@ function mustWait(
 }
 
 /** An empty answer to a pull. After a refusal, a Java client would keep asking this slave. */
-function nothingAt(offset: number): CanaryPull {
+function nothingAt(offset: number): DividedPull {
   const move = { to: offset, status: 'OFFSET_FOUND_NULL' } as const;
   return { move, pauseMs: PAUSE_MS_MAX, waitMsMax: 0, noteAnswer: () => undefined };
 }

@@ -1,17 +1,16 @@
 /** Canaries: a new version of a consumer gets a chosen part of its group's messages. */
 
-import type { Sharing } from '../../kernel/hooks.ts';
+import type { ConsumerVersions } from '../../clients/consumer-versions.ts';
+import { openPop } from '../../consume/pop/feature.ts';
+import type { Feature } from '../../kernel/hooks.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
-import { Canaries } from './canaries.ts';
+import { ASSIGN_AGAIN_MS, assignmentAfterEnd, Canaries } from './canaries.ts';
 import { CanaryPulls } from './canary-pulls.ts';
+import { PoppedVersions } from './popped-versions.ts';
+import { canaryStateHandler } from './state-handler.ts';
 
-interface Shared {
-  readonly canaries: Canaries;
-  readonly canaryPulls: CanaryPulls;
-}
-
-export function openCanary(kernel: Kernel): Sharing<Shared> {
-  const { journal, metadata, polling, rebalances, role } = kernel;
+export function openCanary(kernel: Kernel): Feature {
+  const { features, journal, metadata, polling, rebalances, role } = kernel;
   const canaries = new Canaries({ ...kernel, notify: rebalances.changed.bind(rebalances) });
   const canaryPulls = new CanaryPulls({
     ...kernel,
@@ -26,7 +25,43 @@ export function openCanary(kernel: Kernel): Sharing<Shared> {
     canaryPulls.forgetReaders();
   });
   return {
-    shared: { canaries, canaryPulls },
+    consumerVersions: versionsOf(kernel, canaries, canaryPulls),
+    handlers: canaryStateHandler({
+      ...kernel,
+      canaries,
+      canaryPulls,
+      findPopped: (topic, group) => features.require(openPop).pop.state?.findQueues(topic, group),
+    }),
     forgetGroup: (group) => canaries.forget(group),
+  };
+}
+
+function versionsOf({ store }: Kernel, canaries: Canaries, pulls: CanaryPulls): ConsumerVersions {
+  const parts = { canaries, store };
+  return {
+    versionOf: (group, clientId) => canaries.versionOf(group, clientId),
+    findVersionAt: (group, connection) => canaries.findVersionAt(group, connection),
+    membersOf: (group, version) => canaries.membersOf(group, version),
+    findMode: (group, topic) => pulls.findMode(group, topic),
+    beginPull: (place, topic, pull) => pulls.begin(place, topic, pull),
+    requireStable: (group, topic, sender) => pulls.requireStable(group, topic, sender),
+    commit: (place, offset, sender) => pulls.commit(place, offset, sender),
+    beginPop(group, topic, clientId) {
+      const assignment = canaries.assign(group, topic, clientId);
+      if (assignment === undefined) return undefined;
+      return {
+        // So a waiting canary counts as alive, and stable consumers notice a dead one.
+        againMs: ASSIGN_AGAIN_MS,
+        beginQueue: (position, isOrdered) =>
+          new PoppedVersions(parts, position, assignment, isOrdered),
+        noteDelivered: (messages) => canaries.noteDelivered(group, assignment, messages),
+      };
+    },
+    catchUp(position, isOrdered) {
+      const { ahead } = position;
+      return (
+        ahead && new PoppedVersions(parts, position, assignmentAfterEnd(ahead.messages), isOrdered)
+      );
+    },
   };
 }

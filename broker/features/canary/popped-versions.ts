@@ -5,46 +5,26 @@
  * offset of the faster version is saved only as a hint. If the hint is lost, messages come twice, but
  * none is skipped. An ordered group needs no hint, because neither version overtakes the other.
  */
-import {
-  CONSUMER_VERSIONS,
-  type ConsumerVersion,
-  type VersionAhead,
-} from '../../../protocol/bodies/mod.ts';
-import type { PropertyReader } from '../../../store/mod.ts';
-import { type Assignment, assignmentAfterEnd, type Canaries } from './canaries.ts';
-import { VersionFilter } from './version-filter.ts';
 
-/** Where the next pops of a group begin in a queue. */
-export interface PopPosition {
-  readonly next: number | undefined;
-  readonly ahead: VersionAhead | undefined;
-}
+import { CONSUMER_VERSIONS, type ConsumerVersion } from '../../../protocol/bodies/mod.ts';
+import type { PropertyReader } from '../../../store/mod.ts';
+import type { DividedQueue, PopPosition } from '../../clients/consumer-versions.ts';
+import type { Assignment, Canaries } from './canaries.ts';
+import { VersionFilter } from './version-filter.ts';
 
 interface VersionParts {
   readonly canaries: Pick<Canaries, 'expressionOf'>;
   readonly store: { readonly properties: Pick<PropertyReader, 'find'> };
 }
 
-interface Popping {
-  readonly assignment?: Assignment | undefined;
-  readonly isOrdered: boolean;
-}
-
-export class PoppedVersions {
+export class PoppedVersions implements DividedQueue {
   readonly filter: VersionFilter;
   readonly start: number;
   readonly #assignment: Assignment;
   readonly #isOrdered: boolean;
   readonly #positions: Readonly<Record<ConsumerVersion, number>>;
 
-  /** Returns undefined if the group has no canary and both versions are at the same offset. */
-  static find(parts: VersionParts, position: PopPosition, popping: Popping) {
-    const { ahead } = position;
-    const assignment = popping.assignment ?? (ahead && assignmentAfterEnd(ahead.messages));
-    return assignment && new PoppedVersions(parts, position, assignment, popping.isOrdered);
-  }
-
-  private constructor(
+  constructor(
     { canaries, store }: VersionParts,
     position: PopPosition,
     assignment: Assignment,
@@ -65,7 +45,6 @@ export class PoppedVersions {
     });
   }
 
-  /** The position after this pop has read up to `end`, in a queue that ends at `queueEnd`. */
   after(end: number, queueEnd: number): PopPosition & { readonly next: number } {
     if (this.#isOrdered) return { next: end, ahead: undefined };
     const { messages, versions } = this.#assignment;

@@ -1,4 +1,5 @@
 /** Tells tools about the canary of a group: its members, and how far each version is in each queue. */
+
 import {
   type CanaryTopicState,
   type ConsumerVersion,
@@ -6,12 +7,13 @@ import {
 } from '../../../protocol/bodies/mod.ts';
 import { type brokerRequests, isRetryTopic, retryTopic } from '../../../protocol/mod.ts';
 import type { Handlers } from '../../../remoting/mod.ts';
+import type { PopPosition } from '../../clients/consumer-versions.ts';
 import type { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';
 import type { Topic } from '../../tables/topics/topic.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
 import type { Canaries } from './canaries.ts';
 import type { CanaryPulls } from './canary-pulls.ts';
-import { type PopPosition, positionsOf } from './popped-versions.ts';
+import { positionsOf } from './popped-versions.ts';
 
 interface StateParts {
   readonly canaries: Canaries;

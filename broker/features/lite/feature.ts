@@ -1,9 +1,11 @@
 /** Light queues, and lite topics, which are light queues with a parent topic. */
+
 import { requestSeries } from '../../../remoting/mod.ts';
 import type { Sharing } from '../../kernel/hooks.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { remembered } from '../../kernel/request-times.ts';
 import type { BrokerMeter } from '../../metrics.ts';
+import { openQuotas } from '../../security/quotas/feature.ts';
 import { openTier } from '../tier/feature.ts';
 import { liteConsumerHandlers, withLiteConsumers } from './consumer-handlers.ts';
 import { type FastLiteParts, fastLiteAck, fastLitePop } from './fast-requests.ts';
@@ -26,7 +28,8 @@ export async function openLite(kernel: Kernel): Promise<Sharing<Shared>> {
     {
       ...kernel,
       tiering: tiering ?? { light: undefined },
-      quotas: kernel.receiveQuotas,
+      quotas: features.require(openQuotas).receiveQuotas,
+      requireShare: kernel.findLimits().requireShare,
       whenOffsetsSafe: () => (journal.isOn ? journal.safe() : metadata.saved()),
     },
     kernel,

@@ -297,7 +297,7 @@ export class LitePop extends HeldRequest implements WaitingPop {
     const leftMs = this.#deadlineMs - parts.clock.monotonicMs();
     if (leftMs <= 0) return this.#end('nothing');
     if (!this.isHeld) {
-      const tenant = parts.heldMemory.tenants?.findOfUser(this.#request.userName);
+      const tenant = parts.heldMemory.findOwners().findOfUser(this.#request.userName);
       const earlyMs = leftMs > DEADLINE_STEP_MS ? this.#deadlineMs % DEADLINE_STEP_MS : 0;
       if (!held.hold(this, this.#deadlineMs - earlyMs, tenant)) return this.#end('full');
     }

@@ -1,4 +1,5 @@
-/** What tenants use of their limits, here and at the other broker groups. */
+/** The limits of tenants, and what they use of them here and at the other broker groups. */
+
 import { retryTopic } from '../../../protocol/mod.ts';
 import { forgetTopic } from '../../kernel/deletions.ts';
 import type { Feature } from '../../kernel/hooks.ts';
@@ -6,22 +7,26 @@ import type { Kernel } from '../../kernel/kernel.ts';
 import { openDelays } from '../../send/delays/feature.ts';
 import { openTimers } from '../../send/timers/feature.ts';
 import { openTransactions } from '../../send/transactions/feature.ts';
+import { Accounts } from './accounts.ts';
 import { StoreCounts } from './counts.ts';
+import { DiskShares } from './disk-shares.ts';
 import { journalRoom } from './journaled-requests.ts';
+import { TenantRates } from './rates.ts';
+import { SendLimits } from './send-limits.ts';
+import { shareLimit } from './shared-tables.ts';
 import { observeUse, useHandlers } from './shown-use.ts';
+import { TableLimits } from './table-limits.ts';
 import { UseSharing } from './use-sharing.ts';
 
 export function openTenants(kernel: Kernel): Feature {
-  const { accounts, config, diskShares, features, metrics, role, shares, tableLimits } = kernel;
-  const sharing = new UseSharing(kernel);
-  const counts = new StoreCounts({
-    ...kernel,
-    delays: features.require(openDelays).delays,
-    timers: features.require(openTimers).timers,
-    halves: features.require(openTransactions).transactions.halves,
-    disk: diskShares,
-  });
-  const shown = { ...kernel, sharing };
+  const { clock, config, metrics, noteRefusal, role, shares } = kernel;
+  const accounts = new Accounts(kernel);
+  const diskShares = new DiskShares({ ...kernel, accounts });
+  const tableLimits = new TableLimits({ ...kernel, accounts });
+  const parts = { ...kernel, accounts, disk: diskShares, tableLimits };
+  const sharing = new UseSharing(parts);
+  let counts: StoreCounts | undefined;
+  const shown = { ...parts, sharing };
   // Count again after a role change. As a slave, this broker may have received a retry topic before the
   // group that it belongs to.
   role.onChange(() => tableLimits.recount());
@@ -33,31 +38,51 @@ export function openTenants(kernel: Kernel): Feature {
     })),
   );
   return {
+    limits: {
+      send: new SendLimits(parts),
+      receive: new TenantRates(clock, accounts, 'receive'),
+      disk: diskShares,
+      tables: tableLimits,
+      requireShare: shareLimit(clock, accounts, noteRefusal),
+      owners: accounts,
+    },
     handlers: useHandlers(shown),
     ...journalRoom(accounts, diskShares),
     services: {
       background: {
         start() {
           if (!config.authenticationEnabled) return;
+          counts = createCounts(parts);
           counts.start();
           sharing.start();
         },
         stop() {
-          counts.stop();
+          counts?.stop();
           sharing.stop();
         },
       },
     },
     deleteProgress(group) {
-      removeRetries(kernel, group);
+      removeRetries(kernel, accounts, group);
       return true;
     },
   };
 }
 
+/** Call it when all features are open. */
+function createCounts(parts: Kernel & { accounts: Accounts; disk: DiskShares }): StoreCounts {
+  const { features } = parts;
+  return new StoreCounts({
+    ...parts,
+    delays: features.require(openDelays).delays,
+    timers: features.require(openTimers).timers,
+    halves: features.require(openTransactions).transactions.halves,
+  });
+}
+
 /** Removes the retry topic of a tenant's group, to free its quota. Dead letters are kept. */
-function removeRetries(kernel: Kernel, group: string): void {
-  const { accounts, offsets, topics } = kernel;
+function removeRetries(kernel: Kernel, accounts: Accounts, group: string): void {
+  const { offsets, topics } = kernel;
   const retries = accounts.findOwner(group) && topics.find(retryTopic(group));
   // The POP retry topic of another group may have the same name.
   if (retries === undefined || offsets.hasOthers(retries.name, group)) return;

@@ -49,11 +49,16 @@ export class TableLimits {
     topics.listen((changed, removed) => {
       for (const { name } of [...changed, ...removed]) this.#countTopic(name);
     });
-    topics.requireOfTenants = (wanted) => this.#require(wanted, (one) => this.#ofTopic(one));
-    groups.onChange = (name) => this.#countGroup(name);
-    groups.requireOfTenants = (wanted) => this.#require(wanted, ofGroup);
-    groups.requireForbiddable = (group, topic) => this.#requireForbiddable(group, topic);
-    locks.onResize = (group, change) => this.#countLocks(group, change);
+    groups.onChange((name) => this.#countGroup(name));
+    locks.onResize((group, change) => this.#countLocks(group, change));
+  }
+
+  requireTopics(wanted: readonly WantedTopic[]): void {
+    this.#require(wanted, (one) => this.#ofTopic(one));
+  }
+
+  requireGroups(wanted: readonly WantedGroup[]): void {
+    this.#require(wanted, ofGroup);
   }
 
   /** Recounts if names have new owners. Call it before reading a count. */
@@ -103,7 +108,7 @@ export class TableLimits {
     }
   }
 
-  #requireForbiddable(group: string, topic: string): void {
+  requireForbiddable(group: string, topic: string): void {
     const { accounts, groups } = this.#parts;
     if (accounts.findOwner(group) === undefined || !groups.mayRead(group, topic)) return;
     requireTopicName(topic);

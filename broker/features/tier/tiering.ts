@@ -154,6 +154,11 @@ export class Tiering {
     role.whileMaster({ start: () => this.#lead(), stop: () => this.#term?.abort() });
   }
 
+  get usualHours(): number {
+    const { config } = this.#parts;
+    return isTiering(config) ? config.tierRetentionHours : 0;
+  }
+
   /** Calls `listener` whenever messages of a light queue have been loaded. */
   onLightLoaded(listener: (name: string) => void): void {
     this.#lightListeners.push(listener);

@@ -3,6 +3,7 @@
  * the group's retry topic after a delay that grows with each attempt. After the last attempt it
  * goes to the group's dead letters. The consumer then continues as if it had consumed the message.
  */
+
 import type { SubscriptionGroupConfig } from '../../../protocol/bodies/mod.ts';
 import {
   type brokerRequests,
@@ -26,9 +27,9 @@ import type { Random } from '../../../runtime/mod.ts';
 import type { RecordStore } from '../../../store/mod.ts';
 import type { DeliveryCounts } from '../../clients/delivery-counts.ts';
 import type { BrokerConfig } from '../../config.ts';
-import type { SendLimits } from '../../features/tenants/send-limits.ts';
 import type { BrokerMeter } from '../../metrics.ts';
-import { type RateQuotas, sentBytes } from '../../security/users/rate-quotas.ts';
+import type { SendLimits } from '../../security/limits.ts';
+import { type RateQuotas, sentBytes } from '../../security/quotas/rate-quotas.ts';
 import type { StoreResult } from '../../storing/acknowledgements.ts';
 import type { Admission } from '../../storing/admission.ts';
 import { reasonOf } from '../../storing/append-failures.ts';

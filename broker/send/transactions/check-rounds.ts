@@ -2,6 +2,7 @@
  * Visits the undecided transactions periodically: asks their producers, gives them up, moves them to
  * the end of the log, or drops them. `check-times.ts` and `keeping.ts` say when.
  */
+
 import {
   type DecodedRecord,
   HALF_TOPIC,
@@ -13,7 +14,7 @@ import {
 } from '../../../protocol/mod.ts';
 import type { InternalErrors, Log, Timer } from '../../../runtime/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
-import type { DiskShares } from '../../features/tenants/disk-shares.ts';
+import type { DiskLimits } from '../../security/limits.ts';
 import type { Intake } from '../../storing/intake.ts';
 import { findMessage, storeMessage, type WholeMessage } from '../../storing/store-message.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
@@ -51,7 +52,7 @@ interface RoundParts extends CheckParts, KeepingParts {
   readonly log: Log;
   readonly internalErrors: InternalErrors;
   readonly topics: Topics;
-  readonly diskShares: DiskShares;
+  readonly diskLimits: DiskLimits;
   readonly losses: LossesPort;
   readonly escaped: { hasHalf(logOffset: number): boolean };
 }
@@ -228,7 +229,7 @@ export class CheckRounds {
 
   /** Gives the transaction up, or asks its producer. Returns undefined if this needs no copy. */
   #advance(half: HalfMessage, message: DecodedRecord, properties: PropertyLookup) {
-    const { clock, config, diskShares } = this.#parts;
+    const { clock, config, diskLimits } = this.#parts;
     const { begunMs = half.storeTimestamp, checks = 0 } = half.state ?? {};
     const nowMs = clock.wallMs();
     if (checks === 0 && Math.abs(nowMs - begunMs) < immunityMs(properties)) return undefined;
@@ -242,7 +243,7 @@ export class CheckRounds {
     };
     const fits = copy.properties.length <= PROPERTIES_BYTES_MAX;
     const bytes = copy.body.length + copy.properties.length;
-    if (fits && this.#takesCheck(half) && diskShares.takeCheck(properties, bytes)) {
+    if (fits && this.#takesCheck(half) && diskLimits.takeCheck(properties, bytes)) {
       // Ask only when the copy is safe: a producer that answers at once must find it in its queue.
       return this.#storeCopy(half, copy, true);
     }

@@ -18,7 +18,14 @@ export function openTransactions(kernel: Kernel): Sharing<Shared> {
   const { clock, features, metrics, producers, role } = kernel;
   const { delayTopic } = features.require(openDelays);
   const { timerTopic } = features.require(openTimers);
-  const transactions = new Transactions({ ...kernel, delayTopic, timerTopic });
+  const { disk: diskLimits, requireShare } = kernel.findLimits();
+  const transactions = new Transactions({
+    ...kernel,
+    diskLimits,
+    requireShare,
+    delayTopic,
+    timerTopic,
+  });
   role.whileMaster(transactions);
   observeTransactions(metrics, clock, transactions);
   const parts = { ...kernel, transactions, owners: producers.owners };

@@ -30,8 +30,8 @@ import {
 import type { Append, RetentionStore } from '../../../store/mod.ts';
 import type { Producers } from '../../clients/producers.ts';
 import type { BrokerConfig } from '../../config.ts';
-import type { DiskShares } from '../../features/tenants/disk-shares.ts';
 import type { BrokerMeter } from '../../metrics.ts';
+import type { DiskLimits } from '../../security/limits.ts';
 import { delayLevelOf } from '../../storing/delay-levels.ts';
 import type { Intake } from '../../storing/intake.ts';
 import type { Answers, LogTable, LogTables, Written } from '../../storing/journal/log-tables.ts';
@@ -77,7 +77,7 @@ export interface TransactionParts {
   readonly answer: SendAnswer;
   readonly metrics: BrokerMeter;
   readonly memoryBytes: number;
-  readonly diskShares: DiskShares;
+  readonly diskLimits: DiskLimits;
   readonly requireShare: RequireShare;
   readonly noteRefusal: NoteRefusal;
   readonly losses: LossesPort;

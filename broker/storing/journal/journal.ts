@@ -70,8 +70,12 @@ export class MetadataJournal implements LogTable {
       // Schedule the end-of-turn work, which saves the tables and changes the queues.
       onRead: parts.schedule,
     });
-    parts.intake.reopen = (topic) => this.#queueChanges.hurry(topic);
     parts.tables.onChange((row, key, isUrgent) => this.#noteChange(row, key, isUrgent));
+  }
+
+  /** Tries to finish the changes that have closed a topic. True if it is open again. */
+  reopen(topic: string): boolean {
+    return this.#queueChanges.hurry(topic);
   }
 
   get tables(): PolledTables {

@@ -43,11 +43,15 @@ export class QueueLocks {
   #lastGrantHeld = 0;
   isUnsaved = false;
   readonly changes = new Changes();
-  /** Tells `limits/` that the number of a group's locks has changed. */
-  onResize: (group: string, change: number) => void = () => undefined;
+  readonly #listeners: ((group: string, change: number) => void)[] = [];
 
   constructor(clock: Clock) {
     this.#clock = clock;
+  }
+
+  /** Calls `listener` whenever the number of a group's locks has changed. */
+  onResize(listener: (group: string, change: number) => void): void {
+    this.#listeners.push(listener);
   }
 
   get size(): number {
@@ -196,7 +200,7 @@ export class QueueLocks {
 
   #resize(group: string, change: number): void {
     this.#size += change;
-    this.onResize(group, change);
+    for (const listener of this.#listeners) listener(group, change);
   }
 
   #changed(group: string, key: string, isUrgent: boolean): void {

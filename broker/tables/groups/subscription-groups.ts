@@ -19,22 +19,27 @@ const READ_FORBIDDEN = 4;
 
 export type WantedGroup = Pick<SubscriptionGroupConfig, 'groupName' | 'retryQueueNums'>;
 
+/** Each throws a `Failure` if its limit is exceeded. */
+interface GroupLimits {
+  readonly groups: TableLimit;
+  readonly requireAllowed: (wanted: readonly WantedGroup[]) => void;
+}
+
+const NO_LIMITS: GroupLimits = { groups: NO_LIMIT, requireAllowed: () => undefined };
+
 export class SubscriptionGroups {
   readonly #wallMs: () => number;
   readonly mayCreate: (group: string) => boolean;
-  readonly #limit: TableLimit;
+  readonly #limits: GroupLimits;
   readonly #groups = new Map<string, SubscriptionGroupConfig>();
   readonly #forbidden = new Map<string, Map<string, number>>();
   #version: DataVersion = noVersion;
   isUnsaved = false;
   readonly changes = new Changes();
-  /** Hooks that `limits/` sets. The first two throw a `Failure` if a tenant's limit is exceeded. */
-  requireOfTenants: (wanted: readonly WantedGroup[]) => void = () => undefined;
-  requireForbiddable: (group: string, topic: string) => void = () => undefined;
-  onChange: (group: string) => void = () => undefined;
+  readonly #listeners: ((group: string) => void)[] = [];
 
-  constructor(wallMs: () => number, mayCreate: (group: string) => boolean, limit = NO_LIMIT) {
-    this.#limit = limit;
+  constructor(wallMs: () => number, mayCreate: (group: string) => boolean, limits = NO_LIMITS) {
+    this.#limits = limits;
     this.#wallMs = wallMs;
     this.mayCreate = mayCreate;
     for (const groupName of systemGroups) this.#groups.set(groupName, newGroup(groupName));
@@ -42,6 +47,10 @@ export class SubscriptionGroups {
 
   get version(): DataVersion {
     return this.#version;
+  }
+
+  onChange(listener: (group: string) => void): void {
+    this.#listeners.push(listener);
   }
 
   get size(): number {
@@ -61,20 +70,21 @@ export class SubscriptionGroups {
   find(group: string): SubscriptionGroupConfig | undefined {
     const found = this.#groups.get(group);
     if (found !== undefined || !this.mayCreate(group) || !isGroupName(group)) return found;
-    this.#limit(this.size + 1, group, 'firstUse');
+    this.#limits.groups(this.size + 1, group, 'firstUse');
     const created = newGroup(group);
-    this.requireOfTenants([created]);
+    this.#limits.requireAllowed([created]);
     this.#groups.set(group, created);
     this.#moved(group);
     return created;
   }
 
   requireRoom(wanted: readonly WantedGroup[]): void {
-    this.requireOfTenants(wanted);
+    this.#limits.requireAllowed(wanted);
     const fresh = wanted
       .map(({ groupName }) => groupName)
       .filter((name) => !this.#groups.has(name));
-    if (fresh[0] !== undefined) this.#limit(this.size + fresh.length, fresh[0], 'administrator');
+    if (fresh[0] !== undefined)
+      this.#limits.groups(this.size + fresh.length, fresh[0], 'administrator');
   }
 
   put(config: SubscriptionGroupConfig): void {
@@ -154,7 +164,7 @@ export class SubscriptionGroups {
 
   #moved(group: string): void {
     this.changes.note(group);
-    this.onChange(group);
+    for (const listener of this.#listeners) listener(group);
     this.#version = nextVersion(this.#version, this.#wallMs());
     this.isUnsaved = true;
   }

@@ -21,18 +21,20 @@ const FEW_TOPICS = 16;
 const RECOUNT_MS = 250;
 
 /** The queues that are read with POP, by `topic@group`. */
-type PopReaders = ReadonlyMap<string, { readonly size: number }>;
+export type OtherReaders = ReadonlyMap<string, { readonly size: number }>;
+
+interface OffsetLimitParts extends TableLimitParts {
+  readonly listOtherReaders: () => OtherReaders | undefined;
+  readonly requireShare: RequireShare;
+}
 
 export class OffsetLimit {
-  readonly #parts: TableLimitParts;
+  readonly #parts: OffsetLimitParts;
   readonly #offsets: ConsumerOffsets;
   readonly #allowed: number;
-  /** Port to `pop/`, which depends on this folder. */
-  popReaders: () => PopReaders | undefined = () => undefined;
-  requireShare: RequireShare = () => undefined;
   readonly #count: () => number;
 
-  constructor(parts: TableLimitParts, offsets: ConsumerOffsets) {
+  constructor(parts: OffsetLimitParts, offsets: ConsumerOffsets) {
     this.#offsets = offsets;
     this.#parts = parts;
     this.#allowed = Math.floor(parts.memoryBytes / MEMORY_PER_OFFSET);
@@ -53,7 +55,7 @@ export class OffsetLimit {
     if (this.#isAbove(this.#allowed * factor)) this.#refuse(group, what);
     if (config.consumerGroupsMax > 0) return;
     const entries = () => this.#offsetsOfGroups();
-    this.requireShare(group, {
+    this.#parts.requireShare(group, {
       noun: 'offsets',
       size: this.#count(),
       sizeMax: this.#allowed,
@@ -71,7 +73,7 @@ export class OffsetLimit {
   #countOffsets(): number {
     let popped = 0;
     let forPop = 0;
-    for (const [key, { size }] of this.popReaders() ?? []) {
+    for (const [key, { size }] of this.#parts.listOtherReaders() ?? []) {
       popped += size + READER_OFFSETS;
       forPop += isRetryTopic(key)
         ? size

@@ -21,11 +21,23 @@ import { isSameConfig, newTopic } from './topic-config.ts';
 
 export type TopicListener = (changed: readonly Topic[], removed: readonly Topic[]) => void;
 
-export type TopicLimits = Readonly<Record<'topics' | 'queues', TableLimit>>;
+export interface TopicLimits {
+  readonly topics: TableLimit;
+  readonly queues: TableLimit;
+  /** Throws a `Failure` if the owner of a topic may not have it. */
+  readonly requireAllowed: (wanted: readonly WantedTopic[]) => void;
+  /** Adds the read queues without which the settings would hide messages. */
+  readonly grant: (requested: TopicConfig) => TopicConfig;
+}
 
 export type WantedTopic = readonly [name: string, queues: number, keptMs?: number | undefined];
 
-const NO_LIMITS: TopicLimits = { topics: NO_LIMIT, queues: NO_LIMIT };
+const NO_LIMITS: TopicLimits = {
+  topics: NO_LIMIT,
+  queues: NO_LIMIT,
+  requireAllowed: () => undefined,
+  grant: (requested) => requested,
+};
 
 export class Topics {
   readonly #wallMs: () => number;
@@ -45,10 +57,6 @@ export class Topics {
   readonly #changed = new Set<string>();
   isUnsaved = false;
   readonly changes = new Changes();
-  /** Checks the tenants' limits, and throws a `Failure` if they are exceeded. Set by `limits/`. */
-  requireOfTenants: (wanted: readonly WantedTopic[]) => void = () => undefined;
-  /** Adds the read queues without which the settings would hide messages. Set by `queues/`. */
-  grant: (requested: TopicConfig) => TopicConfig = (requested) => requested;
 
   constructor(wallMs: () => number, store: StoredTopics, limits = NO_LIMITS) {
     this.#limits = limits;
@@ -107,7 +115,7 @@ export class Topics {
   }
 
   requireRoom(wanted: readonly WantedTopic[], creator: Creator): void {
-    if (creator !== 'move') this.requireOfTenants(wanted);
+    if (creator !== 'move') this.#limits.requireAllowed(wanted);
     let [size, queueCount] = [this.size, this.#queueCount];
     for (const [name, queues] of wanted) {
       const present = this.#byName.get(name)?.queuesMax;
@@ -145,7 +153,7 @@ export class Topics {
   }
 
   create(config: TopicConfig): Topic {
-    this.put(this.grant(config));
+    this.put(this.#limits.grant(config));
     const topic = this.find(config.topicName);
     assert(topic !== undefined, 'a topic that was just put');
     return topic;

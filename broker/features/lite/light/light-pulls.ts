@@ -74,7 +74,7 @@ export class LightPulls {
       config,
       role,
       consumers: pulling.consumers,
-      canaryPulls: { findMode: () => undefined },
+      versions: { findMode: () => undefined },
       topics: { find: (name) => this.#findTopic(name) },
       groups: {
         find: (name) => (isLightName(name) ? this.#findLightGroup(name) : groups.find(name)),
@@ -299,7 +299,7 @@ export class LightPulls {
       if (waited.waiters === undefined) this.#waited.delete(name);
     };
     const pull = new HeldLightPull(waited, deadlineMs, { attempt, bytes, connection, onReleased });
-    const tenant = this.#parts.heldMemory.tenants?.findOfUser(connection.userName);
+    const tenant = this.#parts.heldMemory.findOwners().findOfUser(connection.userName);
     if (!this.#polling.hold(pull, tenant)) return false;
     this.#waited.set(name, waited);
     return true;

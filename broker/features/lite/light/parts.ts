@@ -4,7 +4,7 @@ import type { DeliveryCounts } from '../../../clients/delivery-counts.ts';
 import type { HeldMemory } from '../../../clients/held-memory.ts';
 import type { LostOffsets } from '../../../clients/lost-offsets/lost-offsets.ts';
 import type { BrokerConfig } from '../../../config.ts';
-import type { RateQuotas } from '../../../security/users/rate-quotas.ts';
+import type { RateQuotas } from '../../../security/quotas/rate-quotas.ts';
 import type { Admission } from '../../../storing/admission.ts';
 import type { Intake } from '../../../storing/intake.ts';
 import type { LogTables } from '../../../storing/journal/log-tables.ts';

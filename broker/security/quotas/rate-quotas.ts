@@ -5,11 +5,13 @@
  * there is credit, and may overdraw it. So a batch or message above the limit still passes, and the
  * average rate stays within the limit.
  */
+
 import type { Quota, RATE_QUOTAS } from '../../../protocol/bodies/mod.ts';
 import { decodeRecords, Failure } from '../../../protocol/mod.ts';
 import type { NoteRefusal } from '../../../remoting/mod.ts';
 import type { Clock } from '../../../runtime/mod.ts';
-import type { Users } from './users.ts';
+import type { RateLimits } from '../limits.ts';
+import type { Users } from '../users/users.ts';
 
 type Rate = (typeof RATE_QUOTAS)[number];
 
@@ -20,8 +22,8 @@ export interface RateQuotaParts {
   readonly clock: Clock;
   readonly users: Pick<Users, 'find'>;
   readonly noteRefusal: NoteRefusal;
-  /** The tenants' limits in `limits/`. Everything that counts for a quota counts for them too. */
-  readonly tenants: Pick<RateQuotas, 'count' | 'hasCredit' | 'requireCredit'>;
+  /** Everything that counts for a quota counts for these too. */
+  readonly limits: RateLimits;
 }
 
 /** Property bytes that are not counted, because clients and brokers add properties to every message. */
@@ -77,20 +79,20 @@ export class RateQuotas {
   hasCredit(topic: Limited, userName: string): boolean {
     return (
       (this.#findUsedUp(topic?.quota) ?? this.#findUsedUp(this.#ofUser(userName))) === undefined &&
-      this.#parts.tenants.hasCredit(topic, userName)
+      this.#parts.limits.hasCredit(topic, userName)
     );
   }
 
   requireCredit(topic: Limited, userName: string): void {
     if (topic !== undefined) this.#require(topic.quota, 'topic', topic.name);
     this.#require(this.#ofUser(userName), 'user', userName);
-    this.#parts.tenants.requireCredit(topic, userName);
+    this.#parts.limits.requireCredit(topic, userName);
   }
 
   count(topic: Limited, userName: string, messages: number, bytes: number): void {
     this.#take(topic?.quota, messages, bytes);
     this.#take(this.#ofUser(userName), messages, bytes);
-    this.#parts.tenants.count(topic, userName, messages, bytes);
+    this.#parts.limits.count(topic, userName, messages, bytes);
   }
 
   /** Counts stored records against the user's quota only. */

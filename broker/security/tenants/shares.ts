@@ -15,8 +15,8 @@ import {
 import { type Clock, FairShares } from '../../../runtime/mod.ts';
 import type { LogStore } from '../../../store/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
-import type { Tenants } from '../../security/tenants/tenants.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
+import type { Tenants } from './tenants.ts';
 
 /** Half of the bytes that one tenant may have waiting for an acknowledgement, or for a sync. */
 const WINDOW_BYTES = { unsafe: 128 * 1024, unflushed: 2 * 1024 * 1024 } as const;

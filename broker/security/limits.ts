@@ -1,0 +1,89 @@
+/**
+ * Limits on what the owners of topics and groups may use. Sends, deliveries and tables ask this
+ * interface. Without a feature that sets such limits, `NO_LIMITS` answers.
+ */
+import type { PropertyLookup } from '../../protocol/mod.ts';
+import type { RequireShare } from '../tables/files/table-limit.ts';
+import type { WantedGroup } from '../tables/groups/subscription-groups.ts';
+import type { Topic } from '../tables/topics/topic.ts';
+import type { WantedTopic } from '../tables/topics/topics.ts';
+
+export interface Limits {
+  readonly send: SendLimits;
+  readonly receive: RateLimits;
+  readonly disk: DiskLimits;
+  readonly tables: TableLimits;
+  readonly requireShare: RequireShare;
+  readonly owners: FindOwners;
+}
+
+/** Undefined if a request counts only for its user. */
+export type Named = { readonly name: string } | undefined;
+
+/** `require…` throws a `Failure`. */
+export interface RateLimits {
+  hasCredit(topic: Named, userName: string): boolean;
+  requireCredit(topic: Named, userName: string): void;
+  count(topic: Named, userName: string, messages: number, bytes: number): void;
+}
+
+export interface SendLimits extends RateLimits {
+  /** The payer that a stored message must name, because it is not the owner of the topic. */
+  findSender(topic: Named, userName: string, mayNameOne: boolean): string | undefined;
+  /** Whether the client's bytes may name a payer. */
+  mayNameSender(sent: Buffer): boolean;
+  countStored(topic: Named, userName: string, messages: number, bytes: number): void;
+  /** Counts a message that waits in `storedIn`. Returns the limit that refuses it, if there is one. */
+  take(topic: Topic, storedIn: Topic, properties: PropertyLookup, userName: string): unknown;
+  require(topic: Topic, storedIn: Topic, properties: PropertyLookup, userName: string): void;
+  /** Reserves room for the later delivery of a waiting message. */
+  reserve(topic: Topic, storedIn: Topic, properties: PropertyLookup, bytes: number): void;
+}
+
+/** For the copies that the broker stores by itself. */
+export interface DiskLimits {
+  holdsRetries(group: string): boolean;
+  countRetry(group: string, size: number): void;
+  /** False if there is no room for the copy that a check of a transaction stores. */
+  takeCheck(half: PropertyLookup, size: number): boolean;
+}
+
+export interface TableLimits {
+  requireTopics(wanted: readonly WantedTopic[]): void;
+  requireGroups(wanted: readonly WantedGroup[]): void;
+  requireForbiddable(group: string, topic: string): void;
+  roomForLocks(group: string): number;
+  noteMissingLocks(group: string): void;
+}
+
+/** Each result stands for one owner, which gets its own share of the memory for held requests. */
+export interface FindOwners {
+  findOfUser(userName: string): object | undefined;
+  findOwner(topicOrGroup: string): object | undefined;
+}
+
+const nothing = (): undefined => undefined;
+const NO_RATES: RateLimits = { hasCredit: () => true, requireCredit: nothing, count: nothing };
+
+export const NO_LIMITS: Limits = {
+  send: {
+    ...NO_RATES,
+    findSender: nothing,
+    mayNameSender: () => false,
+    countStored: nothing,
+    take: nothing,
+    require: nothing,
+    reserve: nothing,
+  },
+  receive: NO_RATES,
+  disk: { holdsRetries: () => false, countRetry: nothing, takeCheck: () => true },
+  tables: {
+    requireTopics: nothing,
+    requireGroups: nothing,
+    requireForbiddable: nothing,
+    roomForLocks: () => Number.POSITIVE_INFINITY,
+    noteMissingLocks: nothing,
+  },
+  requireShare: nothing,
+  owners: { findOfUser: nothing, findOwner: nothing },
+};

@@ -16,12 +16,7 @@ import {
   retryTopic,
   UNIT_SUBSCRIPTION,
 } from '../../protocol/mod.ts';
-import {
-  type Handlers,
-  type NoteRefusal,
-  type Request,
-  TurnCache,
-} from '../../remoting/mod.ts';
+import { type Handlers, type NoteRefusal, type Request, TurnCache } from '../../remoting/mod.ts';
 import { type Clock, endOfTurn, type Timer } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { TableLimits } from '../security/limits.ts';

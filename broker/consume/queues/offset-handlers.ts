@@ -1,10 +1,6 @@
 /** Requests about offsets: the committed offsets of groups, and the ends of queues. */
 
-import {
-  type brokerRequests,
-  Failure,
-  type RequestHeader,
-} from '../../../protocol/mod.ts';
+import { type brokerRequests, Failure, type RequestHeader } from '../../../protocol/mod.ts';
 import type { Handlers } from '../../../remoting/mod.ts';
 import { andThen } from '../../../runtime/mod.ts';
 import type { ConsumeQueue, SearchStore } from '../../../store/mod.ts';

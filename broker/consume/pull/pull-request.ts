@@ -1,6 +1,7 @@
 /** Types and the deadline rule that all handlers of pulls share. */
 import { waitMsMaxOf } from '../../../access/mod.ts';
 import { PULL_FLAG } from '../../../protocol/mod.ts';
+import type { ConsumerVersions } from '../../clients/consumer-versions.ts';
 import type { OtherBrokers } from '../../clients/peers/other-brokers.ts';
 import type { SubscriptionRefresh } from '../../clients/subscription-refresh.ts';
 import type { BrokerConfig } from '../../config.ts';
@@ -16,6 +17,7 @@ export interface PullHandlerParts extends PullParts, PermitParts {
   readonly otherBrokers: OtherBrokers;
   readonly subscriptionRefresh: SubscriptionRefresh;
   readonly knownTerms: KnownTerms;
+  readonly versions: ConsumerVersions;
   readonly offsetLimit: OffsetLimit;
 }
 

@@ -1,10 +1,9 @@
 /** Finds the account that is charged with the time spent on a user's requests. */
-import { brokerRequests, type Command, Failure } from '../protocol/mod.ts';
+import { brokerRequests, type Command, Failure, rowsWith } from '../protocol/mod.ts';
 import type { FairShares, TimeAccount } from '../runtime/mod.ts';
 import type { KnownUser } from './roles.ts';
 
-/** Requests that take longer the longer the list in their body is. They cannot be interrupted. */
-const LISTS = ['HEART_BEAT', 'LOCK_BATCH_MQ', 'UNLOCK_BATCH_MQ', 'BATCH_ACK_MESSAGE'] as const;
+const LISTS = rowsWith(brokerRequests, 'hasLongList');
 const LIST_BYTES_MAX = 256 * 1024;
 
 export function findAccount(
@@ -28,7 +27,7 @@ export function findListRefusal(
   named: KnownUser | undefined,
 ): Failure | undefined {
   if (body.length <= LIST_BYTES_MAX) return undefined;
-  const name = LISTS.find((one) => brokerRequests[one].code === code);
+  const [name] = LISTS.find(([, row]) => row.code === code) ?? [];
   const isBound = named === undefined ? shares.tenants.size > 0 : named.tenant !== undefined;
   if (name === undefined || !isBound) return undefined;
   const sizes = `its body has ${body.length} bytes, and a tenant may send ${LIST_BYTES_MAX}`;

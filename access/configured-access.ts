@@ -1,5 +1,5 @@
 /** The access checks that know only the users in a server's options. */
-import { ACCESS_KEY, type Command, type RequestTable } from '../protocol/mod.ts';
+import { ACCESS_KEY, type Command, type RequestTable, rowsWith } from '../protocol/mod.ts';
 import type { Disk, Random } from '../runtime/mod.ts';
 import { showAccessMetrics } from './audit.ts';
 import { ConfiguredUsers } from './configured-users.ts';
@@ -9,7 +9,6 @@ import { type Closable, type Decision, RemotingGuard } from './remoting-guard.ts
 type Parts = GuardParts & { readonly disk: Disk; readonly random: Random };
 type Check = (command: Command, connection: Closable) => Decision;
 
-const SETTINGS = ['UPDATE_NAMESRV_CONFIG', 'UPDATE_CONTROLLER_CONFIG'];
 const fromServers = new WeakSet<Command>();
 
 const WITHOUT_TOPICS = { clusterName: '*', topicAt: () => undefined };
@@ -53,7 +52,9 @@ export function serversOnlyAccess(
     const user = users.find(name);
     return user?.role === undefined ? undefined : user;
   };
-  const settings = tables.flatMap((table) => SETTINGS.flatMap((name) => table[name]?.code ?? []));
+  const settings = tables.flatMap((table) =>
+    rowsWith(table, 'changesOptions').map(([, { code }]) => code),
+  );
   return (command, connection) => {
     if (closed.has(command.code)) return guard.check(command, connection, findServer);
     if (!settings.includes(command.code)) return undefined;

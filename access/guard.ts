@@ -28,6 +28,8 @@ export interface Attempt {
   readonly forbidden?: string | undefined;
   /** Throws a `Failure` if the request is malformed. */
   readonly needs: () => readonly Need[];
+  /** See `RequestRow`. */
+  readonly isForWholeClient: boolean;
   /** Set if a dashboard acts for a person. Holds the person's header field and required rights. */
   readonly person?: { readonly field: string; readonly needs: Attempt['needs'] } | undefined;
   /** Whether the request is logged when it is allowed. */
@@ -232,13 +234,12 @@ function wrongSignature(userName: string): string {
 
 function whyDenied(attempt: Attempt): string | undefined {
   const {
-    request,
     userName,
     user,
     needs,
     remote: { host },
   } = attempt;
-  for (const need of user?.bounds ? needsInTenant(user.bounds, request, needs()) : needs()) {
+  for (const need of user?.bounds ? needsInTenant(user.bounds, attempt, needs()) : needs()) {
     const rule = user && findRuleOf(user, need, host);
     if (rule?.isAllowed === true) continue;
     const why =

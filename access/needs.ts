@@ -147,12 +147,6 @@ const moreNames: Readonly<Record<string, FindNames | undefined>> = {
 
 const SEEING: readonly Action[] = ['sub', 'get', 'create', 'update'];
 
-/** These requests reveal nothing about messages, so their check ignores who owns a retry topic. */
-const WITHOUT_MESSAGES: ReadonlySet<string> = new Set([
-  'HEART_BEAT',
-  'QUERY_ASSIGNMENT',
-] satisfies (keyof typeof brokerRequests)[]);
-
 /** Throws a `Failure` if the request is malformed. */
 export function needsOf(
   name: string,
@@ -173,7 +167,7 @@ export function needsOf(
     return [{ type: 'Cluster', name: context.clusterName, actions, ...ofStatistic(name, command) }];
   }
   const ruledAs = (topic: string): string =>
-    WITHOUT_MESSAGES.has(name)
+    row.revealsNoMessages === true
       ? poppedTopic(topic, groups, () => true)
       : ownedTopic(topic, groups, context);
   return [

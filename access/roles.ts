@@ -1,6 +1,6 @@
 /** Servers sign in as `Super` users. This file lists the exceptions to the rights of such users. */
 import type { StoredUser, TenantInfo } from '../protocol/bodies/mod.ts';
-import type { brokerRequests, RequestRow, ServerRole } from '../protocol/mod.ts';
+import type { RequestRow, ServerRole } from '../protocol/mod.ts';
 
 export interface KnownUser extends StoredUser {
   /** Set only for the servers' own user (`any`) and for the role identities derived from that user. */
@@ -11,25 +11,13 @@ export interface KnownUser extends StoredUser {
   readonly bounds?: TenantInfo | undefined;
 }
 
-/** The requests that a proxy itself sends to brokers, besides the requests that it passes on. */
-const OF_PROXIES: ReadonlySet<string> = new Set([
-  'AUTH_GET_ACL',
-  'AUTH_GET_USER',
-  'BATCH_ACK_MESSAGE',
-  'GET_SUBSCRIPTIONGROUP_CONFIG',
-  'GET_TOPIC_CONFIG',
-  'LITE_SUBSCRIPTION_CTL',
-  'POP_LITE_MESSAGE',
-] satisfies (keyof typeof brokerRequests)[]);
-
 /** Why this user may not make the request, whatever its rules say; undefined if the rules decide. */
 export function whyForbidden(
-  request: string,
-  { onlyFrom, servedBy }: RequestRow,
+  { isSentByProxies, onlyFrom, servedBy }: RequestRow,
   user: KnownUser | undefined,
 ): string | undefined {
   if (onlyFrom !== undefined && !hasRole(user, onlyFrom)) return `only a ${onlyFrom} may send it`;
-  const isOfProxies = servedBy.includes('proxy') || OF_PROXIES.has(request);
+  const isOfProxies = servedBy.includes('proxy') || isSentByProxies === true;
   return user?.role === 'proxy' && !isOfProxies ? 'a proxy does not need it' : undefined;
 }
 

@@ -14,24 +14,6 @@ export const GRANT_ACTIONS = ['Pub', 'Sub', 'Get'] as const;
 const MARKS = /^(%RETRY%|%DLQ%)?(%LMQ%\$?)?/;
 const OF_REPLIES = /^[^%]*_REPLY_TOPIC$/;
 
-/**
- * These requests need no right on a topic that is or was granted to the tenant. If one of them is
- * refused, the whole client fails. For example, one heartbeat lists all of the client's topics. Without
- * this exemption, a topic's owner could stop the client by revoking the grant. The exemption is safe,
- * because these requests carry no message.
- */
-const FOR_WHOLE_CLIENT: ReadonlySet<string> = new Set([
-  'HEART_BEAT',
-  'CHECK_CLIENT_CONFIG',
-  'GET_ROUTEINFO_BY_TOPIC',
-  'QUERY_ASSIGNMENT',
-  'LOCK_BATCH_MQ',
-  'UNLOCK_BATCH_MQ',
-  'Telemetry',
-  'QueryRoute',
-  'QueryAssignment',
-]);
-
 /** The part of a topic's or group's name that decides its tenant; empty if no tenant can own it. */
 export function ownedPartOf(name: string): string {
   const part = name.startsWith('%') ? name.replace(MARKS, '') : name;
@@ -82,13 +64,17 @@ export function withinTenant(tenant: TenantBounds | undefined, need: Need): Need
 }
 
 /** Adapts a request's needs for a tenant's user. A read as `TOOLS_GROUP` needs no group right. */
-export function needsInTenant(tenant: TenantInfo, request: string, needs: readonly Need[]): Need[] {
+export function needsInTenant(
+  tenant: TenantInfo,
+  { isForWholeClient, request }: { readonly request: string; readonly isForWholeClient: boolean },
+  needs: readonly Need[],
+): Need[] {
   const actions = findActionsOnGranted(request, needs);
   return needs.flatMap((need) => {
     if (need.isReadOfTool) return [];
     if (need.ofTenants !== undefined) return need.ofTenants;
     if (need.type !== 'Topic' || !wasGranted(tenant, need.name)) return need;
-    if (FOR_WHOLE_CLIENT.has(request)) return [];
+    if (isForWholeClient) return [];
     return actions === undefined ? need : { ...need, actions };
   });
 }

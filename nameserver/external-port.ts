@@ -5,26 +5,15 @@
  * Invariant: no answer on this port contains the address of a broker of this site.
  */
 
-import { nameServerRequests } from '../protocol/mod.ts';
+import { nameServerRequests, rowsWith } from '../protocol/mod.ts';
 import type { ServerConnection } from '../remoting/mod.ts';
 import type { BrokerGroup } from './broker-group.ts';
 import type { ExternalAddresses } from './external-addresses.ts';
 import type { NameServerParts } from './parts.ts';
 import { minId, type Routes } from './routes.ts';
 
-const SERVED = [
-  'GET_ROUTEINFO_BY_TOPIC',
-  'GET_BROKER_CLUSTER_INFO',
-  'GET_ALL_TOPIC_LIST_FROM_NAMESERVER',
-  'GET_TOPICS_BY_CLUSTER',
-  'GET_SYSTEM_TOPIC_LIST_FROM_NS',
-  'GET_UNIT_TOPIC_LIST',
-  'GET_HAS_UNIT_SUB_TOPIC_LIST',
-  'GET_HAS_UNIT_SUB_UNUNIT_TOPIC_LIST',
-] as const;
-
 export const EXTERNAL_CODES: ReadonlySet<number> = new Set(
-  SERVED.map((name) => nameServerRequests[name].code),
+  rowsWith(nameServerRequests, 'isOnExternalPort').map(([, { code }]) => code),
 );
 
 /** The external addresses if `connection` came through the external port; otherwise undefined. */

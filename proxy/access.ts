@@ -28,7 +28,7 @@ import {
 } from '../protocol/mod.ts';
 import { bufferBytesMaxOf, type NoteRefusal, type ServerConnection } from '../remoting/mod.ts';
 import { type Address, type Clock, type FairShares, type Runtime } from '../runtime/mod.ts';
-import type { CallName, Request } from './api/calls.ts';
+import { type CallName, calls, type Request } from './api/calls.ts';
 import { type CodeName, ignoreFailure, StatusError } from './api/status.ts';
 import { AskedSignatures, type Proof, type SignedText } from './cluster/asked-signatures.ts';
 import type { Cluster } from './cluster/cluster.ts';
@@ -227,6 +227,7 @@ export class ProxyAccess {
       let code = shown.codes.denied;
       const refusal = guard.check({
         request: name,
+        isForWholeClient: 'isForWholeClient' in calls[name],
         listedAs,
         remote: call.remote,
         userName,

@@ -19,6 +19,7 @@ const rules: readonly [string, tidy.Rule][] = [
   ['sources open with a header', tidy.headers],
   ['doors only export', tidy.doors],
   ['files do not import each other in circles', tidy.circles],
+  ['only the table of requests lists requests', tidy.requestLists],
   ['files are named for concepts', tidy.names],
   ['functions say what they do', tidy.verbs],
   ['what is unfinished has an issue', tidy.promises],
@@ -77,6 +78,12 @@ describe('each check can fail:', () => {
       tidy.smallFolders,
       [...sources('a/b', 31), ...file('a/b/a.test.ts'), ...sources('a', 30)],
       'a/b/ has 31 sources, at most 30: group them in folders',
+    ],
+    [
+      'a list of requests',
+      tidy.requestLists,
+      file('broker/a.ts', "const slowed = ['POP_MESSAGE', 'ACK_MESSAGE'];"),
+      'broker/a.ts:1 lists requests: give their rows a column',
     ],
     [
       'no header',

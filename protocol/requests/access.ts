@@ -54,6 +54,7 @@ export const accessRequests = {
     servedBy,
     isForTenants: true,
     actions: ['get'],
+    isSentByProxies: true,
     handling: changesNothing,
     request: header({
       username: text,
@@ -131,6 +132,7 @@ export const accessRequests = {
     servedBy,
     isForTenants: true,
     actions: ['get'],
+    isSentByProxies: true,
     handling: changesNothing,
     request: subject,
     response: nothing,

@@ -134,6 +134,7 @@ export const controllerRequests = {
     doc: 'Changes settings of the controller.',
     servedBy,
     actions: ['update'],
+    changesOptions: true,
     request: nothing,
     response: nothing,
     requestBody: bodies.settingChanges,

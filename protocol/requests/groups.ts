@@ -214,6 +214,7 @@ export const groupRequests = {
     doc: 'The settings of a consumer group.',
     servedBy,
     actions: ['get'],
+    isSentByProxies: true,
     handling: changesNothing,
     request: header({ group, ...addressed }),
     response: nothing,

@@ -14,6 +14,7 @@ export const liteRequests = {
     doc: 'Takes messages of the lite topics that a client has subscribed to, in order.',
     servedBy: ['broker'],
     actions: ['sub'],
+    isSentByProxies: true,
     handling: { ...changesNothing, changes: 'pops', quota: 'inHandler', readAudit: 'ofTools' },
     request: header({
       clientId: text,
@@ -42,6 +43,7 @@ export const liteRequests = {
     doc: 'Changes which lite topics a client consumes.',
     servedBy,
     actions: ['sub'],
+    isSentByProxies: true,
     handling: { ...changesNothing, changes: 'pops' },
     request: nothing,
     response: nothing,

@@ -26,6 +26,7 @@ export {
   type RequestRow,
   type RequestTable,
   type ResponseHeader,
+  rowsWith,
   type Server,
 } from './row.ts';
 export { type LogState, logStates, UNKNOWN_EPOCHS } from './shared-fields.ts';

@@ -142,6 +142,8 @@ export const popRequests = {
     doc: 'Acknowledges several popped messages, named in the body.',
     servedBy: ['broker', 'fast'],
     actions: ['sub'],
+    hasLongList: true,
+    isSentByProxies: true,
     handling: { ...changesInHandler, atStandby: 'refused' },
     request: nothing,
     response: nothing,

@@ -39,6 +39,24 @@ export interface RequestRow {
   readonly isForEveryUser?: boolean;
   /** Servers send this request to each other all the time, so it is not written to the audit log. */
   readonly isRoutine?: boolean;
+  /** A proxy sends it to brokers for itself. Those that it passes on have `proxy` in `servedBy`. */
+  readonly isSentByProxies?: boolean;
+  /**
+   * If it is refused, the whole client fails. For example, one heartbeat lists all of the client's
+   * topics. So it needs no right on a topic that is or was granted to the caller's tenant: otherwise the
+   * owner could stop the client by revoking the grant. That is safe only if it carries no message.
+   */
+  readonly isForWholeClient?: boolean;
+  /** Its check ignores who owns a retry topic. */
+  readonly revealsNoMessages?: boolean;
+  /** It takes longer the longer the list in its body is, and cannot be interrupted. */
+  readonly hasLongList?: boolean;
+  /** Its access can be checked without decoding it. */
+  readonly hasFastAccessCheck?: boolean;
+  /** It changes the options of a name server or a controller. Only servers may change some of them. */
+  readonly changesOptions?: boolean;
+  /** A name server also serves it on its port for clients outside the cluster. */
+  readonly isOnExternalPort?: boolean;
   /** The request stores a message, so each refusal states its fate (`failures/fate.ts`). */
   readonly statesFate?: boolean;
   readonly oneway?: boolean;
@@ -60,6 +78,11 @@ export type RequestTable = Readonly<Record<string, RequestRow>>;
 export type RequestName<T extends RequestTable> = Extract<keyof T, string>;
 export type RequestHeader<T extends RequestTable, N extends keyof T> = Described<T[N]['request']>;
 export type ResponseHeader<T extends RequestTable, N extends keyof T> = Described<T[N]['response']>;
+
+/** The rows that have a flag, with their names. */
+export function rowsWith(table: RequestTable, flag: keyof RequestRow): [string, RequestRow][] {
+  return Object.entries(table).filter(([, row]) => row[flag] === true);
+}
 
 export function namesByCode<T extends RequestTable>(table: T): ReadonlyMap<number, RequestName<T>> {
   const names = Object.keys(table) as RequestName<T>[];

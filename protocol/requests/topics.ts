@@ -135,6 +135,7 @@ export const topicRequests = {
     doc: 'The settings of a topic.',
     servedBy,
     actions: ['get'],
+    isSentByProxies: true,
     handling: changesNothing,
     request: header({ topic, ...topicAddressed }),
     response: nothing,

@@ -68,17 +68,24 @@ const offsetOption = message({
 
 export const calls = {
   QueryRoute: {
+    isForWholeClient: true,
     request: message({ topic: [1, resource], endpoints: [2, endpoints] }),
     response: message({ status: [1, status], messageQueues: [2, repeated(messageQueue)] }),
   },
   QueryAssignment: {
+    isForWholeClient: true,
     request: message({ topic: [1, resource], group: [2, resource], endpoints: [3, endpoints] }),
     response: message({
       status: [1, status],
       assignments: [2, repeated(message({ messageQueue: [1, messageQueue] }))],
     }),
   },
-  Telemetry: { request: telemetryCommand, response: telemetryCommand, streams: 'both' },
+  Telemetry: {
+    request: telemetryCommand,
+    response: telemetryCommand,
+    streams: 'both',
+    isForWholeClient: true,
+  },
   Heartbeat: {
     request: message({ group: [1, resource], clientType: [2, int] }),
     response: statusOnly,

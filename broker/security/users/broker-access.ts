@@ -21,6 +21,7 @@ import {
   METADATA_JOURNAL_TOPIC,
   PROPERTY,
   parseProperties,
+  rowsWith,
 } from '../../../protocol/mod.ts';
 import type { ServerParts } from '../../../remoting/mod.ts';
 import type { Runtime } from '../../../runtime/mod.ts';
@@ -44,13 +45,6 @@ export interface AccessParts extends AuditParts {
 
 /** A topic name that is used to force a refusal, because no access rule can allow it. */
 const FORBIDDEN = METADATA_JOURNAL_TOPIC;
-
-const FAST_REQUESTS = [
-  'SEND_MESSAGE_V2',
-  'SEND_BATCH_MESSAGE',
-  'PULL_MESSAGE',
-  'LITE_PULL_MESSAGE',
-] as const;
 
 /** Builds the access checks. There are none if no server has an identity or checks users. */
 export function brokerAccess(parts: AccessParts): Pick<ServerParts, 'access' | 'fastAccess'> {
@@ -87,8 +81,7 @@ export function brokerAccess(parts: AccessParts): Pick<ServerParts, 'access' | '
   const { guard } = remoting;
   const findUser = (name: string) => users.find(name);
   const fastChecks = new Map<number, FastCheck>();
-  for (const name of FAST_REQUESTS) {
-    const row = brokerRequests[name];
+  for (const [name, row] of rowsWith(brokerRequests, 'hasFastAccessCheck')) {
     fastChecks.set(row.code, new FastCheck({ guard, context, findUser }, name, row));
   }
   return {

@@ -3,7 +3,7 @@
  * file, as a supervisor would restart a process. The pause before a restart doubles with each
  * consecutive failure. A broker that is blocked, or that does not stop, is ended by force.
  */
-import type { Clock, Log, Timer } from '../runtime/mod.ts';
+import { backOffMs, type Clock, type Log, type Timer } from '../runtime/mod.ts';
 import {
   type BrokerFacts,
   formatIdentity,
@@ -11,8 +11,7 @@ import {
   type Inherited,
 } from './hosted-broker.ts';
 
-const PAUSE_MS_MIN = 1000;
-const PAUSE_MS_MAX = 60_000;
+const PAUSES = { firstMs: 1000, maxMs: 60_000 };
 const CHECK_MS = 1000;
 /**
  * A broker counts as blocked after this many checks without a heartbeat. The limit counts checks, not
@@ -37,7 +36,7 @@ export class Member {
   readonly #parts: MemberParts;
   /** Undefined after a failure, until the broker's file has been read again. */
   #broker: HostedBroker | undefined;
-  #pauseMs = PAUSE_MS_MIN;
+  #failures = 0;
   #pause: Timer | undefined;
   #restarting: Promise<void> | undefined;
   #isClosed = false;
@@ -59,7 +58,7 @@ export class Member {
     const watch = abortWhenBlocked(clock, broker);
     void broker.ended.then((error) => {
       watch.cancel();
-      if (clock.monotonicMs() - startMs > PAUSE_MS_MAX) this.#pauseMs = PAUSE_MS_MIN;
+      if (clock.monotonicMs() - startMs > PAUSES.maxMs) this.#failures = 0;
       this.#onFailure(error);
     });
   }
@@ -102,9 +101,8 @@ export class Member {
   #onFailure(error: unknown): void {
     if (this.#isClosed) return;
     const { clock, log, onFailure } = this.#parts;
-    const pauseMs = this.#pauseMs;
+    const pauseMs = backOffMs(PAUSES, this.#failures++);
     this.#broker = undefined;
-    this.#pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX);
     onFailure();
     log.error('A broker has failed, and is started again', { broker: this.name, pauseMs, error });
     this.#pause = clock.after(pauseMs, () => {

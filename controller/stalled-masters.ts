@@ -3,16 +3,16 @@
  * other brokers may still reach each other. The controllers cannot see which links work, so they try
  * one eligible broker after another. Each attempt gets more time, because the brokers may only be slow.
  */
+import { backOffMs } from '../runtime/mod.ts';
 import type { BrokerGroup } from './commands.ts';
 import { chooseBest, chooseSafely } from './election-rules.ts';
 import { markLagging } from './fencing.ts';
 import type { Heartbeat } from './live-brokers.ts';
 import { safetyOf } from './safety.ts';
 
-const WAIT_MS = 750;
+const WAITS = { firstMs: 750, maxMs: 30_000 };
 /** Delay before replacing a master that lost its replicas. Short, as the master has already waited. */
 const WAIT_AFTER_LOSS_MS = 250;
-const WAIT_MS_MAX = 30_000;
 const TRIED_MAX = 32;
 
 export class StalledMasters {
@@ -30,7 +30,7 @@ export class StalledMasters {
     const candidates = isServing ? [] : candidatesOf(group, alive);
     if (candidates.length === 0) this.#tried = [];
     else if (this.#tried.at(-1) !== masterId) {
-      const waitMs = Math.min(WAIT_MS_MAX, WAIT_MS * 2 ** this.#tried.length);
+      const waitMs = backOffMs(WAITS, this.#tried.length);
       this.#untilMs = nowMs + (this.#servedEpoch === masterEpoch ? WAIT_AFTER_LOSS_MS : waitMs);
       this.#tried = [...this.#tried, masterId].slice(-TRIED_MAX);
     }

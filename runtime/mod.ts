@@ -1,5 +1,6 @@
 export { offAbort, onAbort } from './abort.ts';
 export { AssertionError, assert } from './assert.ts';
+export { type BackOff, backOffMs, jittered } from './back-off.ts';
 export type {
   BackgroundDisk,
   FileRange,
@@ -32,6 +33,8 @@ export {
   SLICE_BYTES,
 } from './http.ts';
 export type { HttpParts } from './http-connections.ts';
+export { BoundedMap } from './limits/bounded-map.ts';
+export { inBatches, inParallel, Semaphore } from './limits/concurrency.ts';
 export { ConnectionLimit } from './limits/connection-limit.ts';
 export { DueSteps, DueWork } from './limits/due-work.ts';
 export { FairShares, type TimeAccount } from './limits/fair-shares.ts';

@@ -5,7 +5,9 @@
  * A request has at most `pointsMax` points, and ends as soon as its size exceeds `REQUEST_BYTES`.
  * To compute deltas, the encoder keeps the last values of up to `BASELINES_MAX` series per metric.
  */
+
 import type { Family, HistogramSeries, MetricsRegistry, Reading } from '../metrics/mod.ts';
+import { BoundedMap } from '../runtime/mod.ts';
 import { OtlpWriter, type Source, TAG } from './otlp.ts';
 
 /** Collectors refuse requests above 4 MiB by default. */
@@ -103,7 +105,7 @@ export class MetricPoints {
     const { isDelta, startMs } = this.#options;
     if (!isDelta || kind === 'gauge') return undefined;
     const history = this.#histories.get(name) ?? {
-      baselines: new Map(),
+      baselines: new BoundedMap(BASELINES_MAX),
       round: 0,
       sinceMs: startMs,
     };
@@ -205,7 +207,6 @@ function attributeTagOf(kind: Family['kind']): number {
 function advance({ baselines, round, sinceMs }: History, key: string, now: Baseline): Baseline {
   const before = baselines.get(key);
   baselines.set(key, { values: now.values, atMs: now.atMs, round });
-  if (baselines.size > BASELINES_MAX) baselines.delete(baselines.keys().next().value as string);
   const values = now.values.map((value, at) => value - (before?.values[at] ?? 0));
   // A series that was deleted and created again starts from 0.
   const isNew = values.some((value) => value < 0);

@@ -21,7 +21,7 @@ import {
   PROPERTY,
   responseCodes,
 } from '../../protocol/mod.ts';
-import { NetworkError, sleep } from '../../runtime/mod.ts';
+import { backOffMs, NetworkError, sleep } from '../../runtime/mod.ts';
 import { AdminError } from '../admin-error.ts';
 import type { Masters } from '../brokers/masters.ts';
 import { originOf, resendIdOf } from '../messages/origin.ts';
@@ -54,9 +54,9 @@ const DROPPED_PROPERTIES: ReadonlySet<string> = new Set([
   PROPERTY.FORWARD_QUEUE_ID,
 ]);
 
-/** How long a request is repeated while its broker is busy, and the longest pause in between. */
+/** How long a request is repeated while its broker is busy, and the pauses in between. */
 const BUSY_MS_MAX = 10_000;
-const PAUSE_MS_MAX = 500;
+const BUSY_PAUSES = { firstMs: 50, maxMs: 500 };
 const BUSY_CODES: readonly number[] = [responseCodes.SYSTEM_BUSY, responseCodes.FLOW_CONTROL];
 
 export interface SenderParts {
@@ -197,14 +197,14 @@ export class LetterSender {
     const { masters, signal } = this.#parts;
     const { clock, random } = masters.runtime;
     const endMs = clock.monotonicMs() + BUSY_MS_MAX;
-    for (let pauseMs = POLL_MS; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX)) {
+    for (let repeats = 0; ; repeats++) {
       try {
         return await step();
       } catch (error) {
         const isBusy = error instanceof RemoteRefusal && BUSY_CODES.includes(error.code);
         if (!isBusy || clock.monotonicMs() >= endMs || signal?.aborted === true) throw error;
       }
-      await sleep(clock, 1 + random.below(pauseMs));
+      await sleep(clock, 1 + random.below(backOffMs(BUSY_PAUSES, repeats)));
     }
   }
 }

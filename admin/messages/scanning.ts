@@ -3,6 +3,7 @@
  * messages that pass a filter. Each call is limited in messages, bytes and time, and returns where to
  * continue. To save memory, a message is reduced to the result of the caller's `keep` function.
  */
+
 import {
   type OffsetRange,
   type QueueStatus,
@@ -15,6 +16,7 @@ import {
   parseTagExpression,
   readExpression,
 } from '../../protocol/mod.ts';
+import { inParallel } from '../../runtime/mod.ts';
 import type { Masters } from '../brokers/masters.ts';
 import { offsetAt } from '../topics/queues.ts';
 import { readBackwards } from './backwards.ts';
@@ -127,19 +129,15 @@ class Scanner<T> {
   }
 
   async open(): Promise<void> {
-    const waiting = this.#scan.queues.values();
-    const work = async (): Promise<void> => {
-      for (const queue of waiting) {
-        const position = await this.#startOf(queue);
-        const lane = { queue, position, readPosition: position, readCount: 1, entries: [] };
-        this.#lanes.push(lane);
-        await this.#fill(lane).catch((error: unknown) => {
-          if (!(error instanceof RemoteRefusal)) throw error;
-          this.#refusals.push(error.message);
-        });
-      }
-    };
-    await Promise.all(Array.from({ length: QUEUES_AT_ONCE }, work));
+    await inParallel(QUEUES_AT_ONCE, this.#scan.queues, async (queue) => {
+      const position = await this.#startOf(queue);
+      const lane = { queue, position, readPosition: position, readCount: 1, entries: [] };
+      this.#lanes.push(lane);
+      await this.#fill(lane).catch((error: unknown) => {
+        if (!(error instanceof RemoteRefusal)) throw error;
+        this.#refusals.push(error.message);
+      });
+    });
   }
 
   async take(): Promise<ScanResult<T>> {

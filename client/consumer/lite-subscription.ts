@@ -12,8 +12,7 @@ import {
 } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, Failure, findLiteTopicProblem } from '../../protocol/mod.ts';
 import { type ClientConnection, RemoteRefusal } from '../../remoting/mod.ts';
-import type { Timer } from '../../runtime/mod.ts';
-import { Semaphore } from '../session/semaphore.ts';
+import { Semaphore, type Timer } from '../../runtime/mod.ts';
 import { unlessRefused } from '../session/unless-refused.ts';
 import type { Member } from './member.ts';
 import { requireRange } from './member-options.ts';

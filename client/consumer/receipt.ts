@@ -10,9 +10,8 @@ import {
   type PopHandle,
   realTopicOf,
 } from '../../protocol/mod.ts';
-import type { Clock } from '../../runtime/mod.ts';
+import { type Clock, Semaphore } from '../../runtime/mod.ts';
 import type { ReceivedMessage } from '../messages/message.ts';
-import { Semaphore } from '../session/semaphore.ts';
 import type { Member } from './member.ts';
 import type { Popped } from './popped.ts';
 

@@ -7,10 +7,9 @@
  */
 import { brokerRequests, type Command, clientRequests, PROPERTY } from '../../protocol/mod.ts';
 import type { ClientConnection } from '../../remoting/mod.ts';
-import { AssertionError, type Runtime } from '../../runtime/mod.ts';
+import { AssertionError, type Runtime, Semaphore } from '../../runtime/mod.ts';
 import type { ReceivedMessage } from '../messages/message.ts';
 import { decodeMessages } from '../messages/message-decoding.ts';
-import { Semaphore } from '../session/semaphore.ts';
 import { type Decision, decisionCodes, requireDecision } from './decision.ts';
 
 const RUNNING_MAX = 20;

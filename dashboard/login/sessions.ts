@@ -2,7 +2,7 @@
  * The login sessions. A session stores the proof of the login, but not the roles. So a changed password
  * or role takes effect at once. Sessions are kept in memory, so a restart ends them.
  */
-import type { Runtime } from '../../runtime/mod.ts';
+import { BoundedMap, type Runtime } from '../../runtime/mod.ts';
 import { ApiError } from '../api/api-error.ts';
 import { type Accounts, digestOf } from './accounts.ts';
 import { PasswordChecks } from './password-checks.ts';
@@ -21,7 +21,9 @@ export type Proof = { readonly name: string } & (
 export class Sessions {
   readonly #runtime: Runtime;
   readonly #accounts: Accounts;
-  readonly #sessions = new Map<string, { readonly proof: Proof; readonly endMs: number }>();
+  readonly #sessions = new BoundedMap<string, { readonly proof: Proof; readonly endMs: number }>(
+    SESSIONS_MAX,
+  );
   readonly #checks: PasswordChecks;
 
   constructor(runtime: Runtime, accounts: Accounts) {
@@ -45,7 +47,6 @@ export class Sessions {
   begin(proof: Proof): string {
     const own = [...this.#sessions].filter(([, session]) => session.proof.name === proof.name);
     if (own.length >= SESSIONS_OF_PERSON_MAX) this.end(own[0]?.[0]);
-    if (this.#sessions.size >= SESSIONS_MAX) this.end(this.#sessions.keys().next().value);
     const id = this.#runtime.random.bytes(32).toString('base64url');
     this.#sessions.set(id, { proof, endMs: this.#runtime.clock.monotonicMs() + SESSION_MS });
     return id;

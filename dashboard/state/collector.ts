@@ -4,7 +4,7 @@
  * brokers does not depend on the number of viewers.
  */
 import { type Finding, findProblems, type Surveyor, type Topology } from '../../admin/mod.ts';
-import type { Clock, Runtime, Timer } from '../../runtime/mod.ts';
+import { BoundedMap, type Clock, type Runtime, type Timer } from '../../runtime/mod.ts';
 import { type Figures, History, SUBJECTS_MAX, sumOf } from './history.ts';
 import { Snapshot } from './snapshot.ts';
 import { totalsByTenant } from './tenant-totals.ts';
@@ -38,7 +38,7 @@ export class Collector {
   readonly #internalErrors: Runtime['internalErrors'];
   readonly #source: Source;
   readonly #listeners = new Set<() => void>();
-  readonly #watched = new Set<string>();
+  readonly #watched = new BoundedMap<string, true>(WATCHED_MAX);
   #tenants: Tenants | undefined;
   #topology: Topology;
   #snapshot: Snapshot;
@@ -101,11 +101,8 @@ export class Collector {
 
   watch(type: 'topic' | 'group', name: string): void {
     const subject = `${type}/${name}`;
-    const isNew = !this.#watched.delete(subject);
-    if (this.#watched.size >= WATCHED_MAX) {
-      this.#watched.delete(this.#watched.values().next().value ?? '');
-    }
-    this.#watched.add(subject);
+    const isNew = !this.#watched.has(subject);
+    this.#watched.renew(subject, true);
     if (isNew) this.#chart(subject);
   }
 
@@ -198,7 +195,7 @@ export class Collector {
     const subjects = new Set([
       ...busiest.map(({ topic }) => `topic/${topic}`),
       ...behind.map(({ group }) => `group/${group}`),
-      ...this.#watched,
+      ...this.#watched.keys(),
     ]);
     for (const subject of subjects) this.#chart(subject);
     const lag = sumOf(groups.rows.map((row) => row.lag));

@@ -6,6 +6,7 @@
  * Bound: `subjectsMax` subjects of about 20 KiB each. Beyond that, the least recently updated subject
  * is dropped.
  */
+import { BoundedMap } from '../../runtime/mod.ts';
 
 const SPANS = {
   '10m': { stepMs: 5000, steps: 120 },
@@ -26,20 +27,19 @@ export interface Chart {
 }
 
 export class History {
-  readonly #subjects = new Map<string, Map<string, readonly [fine: Ring, coarse: Ring]>>();
-  subjectsMax: number;
+  readonly #subjects: BoundedMap<string, Map<string, readonly [fine: Ring, coarse: Ring]>>;
 
   constructor(subjectsMax = SUBJECTS_MAX) {
-    this.subjectsMax = subjectsMax;
+    this.#subjects = new BoundedMap(subjectsMax);
+  }
+
+  set subjectsMax(count: number) {
+    this.#subjects.costMax = count;
   }
 
   add(subject: string, timestamp: number, figures: Figures): void {
     const rings = this.#subjects.get(subject) ?? new Map<string, readonly [Ring, Ring]>();
-    this.#subjects.delete(subject);
-    if (this.#subjects.size >= this.subjectsMax) {
-      this.#subjects.delete(this.#subjects.keys().next().value ?? '');
-    }
-    this.#subjects.set(subject, rings);
+    this.#subjects.renew(subject, rings);
     for (const [name, value] of Object.entries(figures)) {
       const pair = rings.get(name) ?? [new Ring(SPANS['10m']), new Ring(SPANS['1d'])];
       rings.set(name, pair);

@@ -3,9 +3,9 @@
  * first time, then after 10 s, 20 s and so on, up to five minutes. The delay is reset after the process
  * has run for ten minutes.
  */
+import { backOffMs } from '../../runtime/mod.ts';
 
-const FIRST_DELAY_MS = 10_000;
-const DELAY_MAX_MS = 300_000;
+const DELAYS = { firstMs: 10_000, maxMs: 300_000 };
 const FORGET_AFTER_MS = 600_000;
 
 export interface BackOff {
@@ -18,6 +18,5 @@ export const NO_FAILURES: BackOff = { failures: 0, delayMs: 0 };
 
 export function afterExit(before: BackOff, ranMs: number): BackOff {
   const failures = ranMs >= FORGET_AFTER_MS ? 1 : before.failures + 1;
-  const delayMs = failures === 1 ? 0 : FIRST_DELAY_MS * 2 ** Math.min(failures - 2, 10);
-  return { failures, delayMs: Math.min(delayMs, DELAY_MAX_MS) };
+  return { failures, delayMs: failures === 1 ? 0 : backOffMs(DELAYS, failures - 2) };
 }

@@ -3,6 +3,7 @@
  * gets little time. Its call goes on in the background, because the process may only be slow. A late
  * answer then shows how much time the process needs.
  */
+import { BoundedMap } from '../../runtime/mod.ts';
 
 /** No call of a poll lasts longer, even in the background. */
 export const ANSWER_MS_MAX = 10_000;
@@ -21,7 +22,7 @@ interface Pace {
 }
 
 export class AnswerTimeouts {
-  readonly #paces = new Map<string, Pace>();
+  readonly #paces = new BoundedMap<string, Pace>(TRACKED_MAX);
 
   /** How long a reconcile waits for a poll. */
   waitMsFor(address: string): number {
@@ -38,17 +39,15 @@ export class AnswerTimeouts {
   onAnswer(address: string, tookMs: number): void {
     const before = this.#paces.get(address)?.waitMs ?? 0;
     const waitMs = Math.min(Math.max(MARGIN * tookMs, DECAY * before), ANSWER_MS_MAX);
-    if (waitMs > USUAL_WAIT_MS) this.#track(address, { waitMs, isSilent: false });
+    if (waitMs > USUAL_WAIT_MS) this.#paces.set(address, { waitMs, isSilent: false });
     else this.#paces.delete(address);
   }
 
   onSilence(address: string): void {
-    this.#track(address, { waitMs: USUAL_WAIT_MS, ...this.#paces.get(address), isSilent: true });
-  }
-
-  #track(address: string, pace: Pace): void {
-    this.#paces.set(address, pace);
-    const [oldest] = this.#paces.keys();
-    if (oldest !== undefined && this.#paces.size > TRACKED_MAX) this.#paces.delete(oldest);
+    this.#paces.set(address, {
+      waitMs: USUAL_WAIT_MS,
+      ...this.#paces.get(address),
+      isSilent: true,
+    });
   }
 }

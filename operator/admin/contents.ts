@@ -1,4 +1,5 @@
 /** Reads what a broker stores, and how far each group has read it. */
+
 import {
   type CommittedOffset,
   type DirectAdmin,
@@ -6,10 +7,10 @@ import {
   type TopicDetails,
   topicKind,
 } from '../../client/mod.ts';
+import { inBatches } from '../../runtime/mod.ts';
 import { contentsOf, offsetsByTopic } from './answers.ts';
 import { readersOf, storedIn } from './drain.ts';
-import type { Inventory, TopicContents } from './facts.ts';
-import { inBatches } from './in-batches.ts';
+import { CALLS_AT_ONCE, type Inventory, type TopicContents } from './facts.ts';
 
 /** The timeout is long because the broker scans all light queues, and may have millions. */
 const BACKLOG_TIMEOUT_MS = 20_000;
@@ -22,7 +23,7 @@ export async function readContents(
   const own = await admin.ownTopics(address);
   const offsets = offsetsByTopic(await admin.consumerOffsets(address));
   const topics = only ? [only] : await admin.topicConfigs(address);
-  const contents = await inBatches(topics, async (config) => {
+  const contents = await inBatches(CALLS_AT_ONCE, topics, async (config) => {
     const queues = await admin.findTopicStatus(address, config.topic);
     return queues
       ? [contentsOf({ config, kind: topicKind(config.topic, own), queues }, offsets)]
@@ -66,7 +67,7 @@ export function withUnpulled(
   address: string,
   all: readonly TopicContents[],
 ): Promise<TopicContents[]> {
-  return inBatches(all, async (contents) => {
+  return inBatches(CALLS_AT_ONCE, all, async (contents) => {
     const { isLiteParent, kind, queues, topic } = contents;
     if (kind === 'system' || isLiteParent === true || storedIn(queues) === 0) return contents;
     const committing = readersOf(queues);

@@ -4,6 +4,9 @@ import type { ElectionLoss, LightBacklog } from '../../client/mod.ts';
 import type { BucketFacts } from './backup-facts.ts';
 import type { StartFacts } from './start-facts.ts';
 
+/** Limits how many calls the operator makes to one broker at a time. */
+export const CALLS_AT_ONCE = 8;
+
 /** The addresses of a site's brokers, by group. */
 export type SiteBrokers = ReadonlyMap<string, readonly string[]>;
 

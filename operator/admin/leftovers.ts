@@ -1,8 +1,9 @@
 /** Finds and removes the topics, groups and users that only a returning broker group has. Idempotent. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { type DirectAdmin, RemoteRefusal, type StoredUser } from '../../client/mod.ts';
-import type { Compared, Leftovers } from './facts.ts';
-import { inBatches } from './in-batches.ts';
+import { inBatches } from '../../runtime/mod.ts';
+import { CALLS_AT_ONCE, type Compared, type Leftovers } from './facts.ts';
 
 type Signal = AbortSignal | undefined;
 
@@ -62,10 +63,14 @@ export async function leftoverUsers(
   compared: Compared,
   signal: Signal,
 ): Promise<string[]> {
-  const found = await inBatches(await users.users(compared.address), async ({ username = '' }) => {
-    signal?.throwIfAborted();
-    return (await changesOf(users, username, compared)).length > 0 ? [username] : [];
-  });
+  const found = await inBatches(
+    CALLS_AT_ONCE,
+    await users.users(compared.address),
+    async ({ username = '' }) => {
+      signal?.throwIfAborted();
+      return (await changesOf(users, username, compared)).length > 0 ? [username] : [];
+    },
+  );
   return found.flat();
 }
 

@@ -6,16 +6,17 @@
  * Bounds: topics that are already complete cost no call, so a copy that timed out gets further next
  * time. A copy for one topic reads only that topic, because thousands of such copies may follow.
  */
+
 import {
   type CommittedOffset,
   type DirectAdmin,
   isOwnGroup,
   type TopicDetails,
 } from '../../client/mod.ts';
+import { inBatches } from '../../runtime/mod.ts';
 import { type CommittedOffsets, offsetsByTopic } from './answers.ts';
 import { takesReaders } from './contents.ts';
-import type { ReadersRoute } from './facts.ts';
-import { inBatches } from './in-batches.ts';
+import { CALLS_AT_ONCE, type ReadersRoute } from './facts.ts';
 
 interface Progress {
   readonly topics: readonly TopicDetails[];
@@ -44,7 +45,7 @@ export async function copyReaders(
     const starts = new Map(
       queues.map((it) => [it.queueId, Math.max(0, isReturning ? it.offsetMax : it.offsetMin)]),
     );
-    await inBatches(places, async (place) => {
+    await inBatches(CALLS_AT_ONCE, places, async (place) => {
       const offset = starts.get(place.queueId);
       if (offset !== undefined) await admin.beginAt(to, place, { offset });
     });
@@ -65,7 +66,7 @@ async function readProgress(
   const config = await admin.findTopic(address, only);
   if (config === undefined || config.isStatic === true) return { topics: [], offsets: new Map() };
   const places = placesIn(config, await admin.groupsOf(address, only));
-  const offsets = await inBatches(places, async (place) => {
+  const offsets = await inBatches(CALLS_AT_ONCE, places, async (place) => {
     const offset = await admin.findOffset(address, place);
     return offset === undefined ? [] : [{ ...place, offset }];
   });

@@ -56,4 +56,3 @@ export { findDrift } from './reconciling/drift.ts';
 export type { Context, Follow, Outcome, Reconciler } from './reconciling/reconciler.ts';
 export { Reconcilers, type ReconcilersOptions } from './reconciling/reconcilers.ts';
 export { writeStatus } from './reconciling/status.ts';
-export { inParallel } from './scheduling/in-parallel.ts';

@@ -3,12 +3,12 @@
  * something. A permanent refusal of the API server is a "problem" and goes into the status. An
  * error that a retry may solve is a "failure" and is thrown after all stages.
  */
+import { inParallel } from '../../runtime/mod.ts';
 import {
   applyChild,
   type Context,
   type Desired,
   ForeignObjectError,
-  inParallel,
   isBug,
   type KubeObject,
 } from '../kube/mod.ts';

@@ -6,7 +6,7 @@
  *
  * Bound: `ENTRIES_MAX`; the entry that was loaded longest ago is dropped.
  */
-import type { Clock } from '../../runtime/mod.ts';
+import { BoundedMap, type Clock } from '../../runtime/mod.ts';
 import { ignoreFailure, StatusError } from '../api/status.ts';
 
 const ENTRIES_MAX = 20_000;
@@ -19,7 +19,9 @@ export class Cache<T> {
   readonly #clock: Clock;
   readonly #refreshMsOf: (value: T) => number;
   readonly #load: (name: string, previous: T | undefined) => Promise<T>;
-  readonly #entries = new Map<string, { readonly value: T; readonly loadedMs: number }>();
+  readonly #entries = new BoundedMap<string, { readonly value: T; readonly loadedMs: number }>(
+    ENTRIES_MAX,
+  );
   readonly #loading = new Map<string, Promise<T>>();
 
   /** `load` throws a `StatusError` if the item does not exist. The old value is then dropped. */
@@ -84,8 +86,6 @@ export class Cache<T> {
     } finally {
       this.#entries.delete(name);
     }
-    const [oldest] = this.#entries.keys();
-    if (oldest !== undefined && this.#entries.size >= ENTRIES_MAX) this.#entries.delete(oldest);
     this.#entries.set(name, { value, loadedMs: this.#clock.monotonicMs() });
     return value;
   }

@@ -4,6 +4,7 @@
  *
  * Bound: `DOUBTS_MAX`; the oldest entry is then forgotten.
  */
+import { BoundedMap } from '../../runtime/mod.ts';
 import type { Queue } from '../cluster/topic.ts';
 import type { OutgoingMessage } from './outgoing-message.ts';
 
@@ -14,15 +15,13 @@ const ID_LENGTH_MAX = 128;
 const KEPT_MS = 600_000;
 
 export class Doubts {
-  readonly #byMessage = new Map<string, { readonly queue: Queue; readonly untilMs: number }>();
+  readonly #byMessage = new BoundedMap<string, { readonly queue: Queue; readonly untilMs: number }>(
+    DOUBTS_MAX,
+  );
 
   note(message: OutgoingMessage, queue: Queue, nowMs: number): void {
-    const key = keyOf(message);
-    // Deleting first keeps the entries in the order of their times.
-    this.#byMessage.delete(key);
-    this.#byMessage.set(key, { queue, untilMs: nowMs + KEPT_MS });
-    const [oldest = ''] = this.#byMessage.keys();
-    if (this.#byMessage.size > DOUBTS_MAX) this.#byMessage.delete(oldest);
+    // Renewing keeps the entries in the order of their times.
+    this.#byMessage.renew(keyOf(message), { queue, untilMs: nowMs + KEPT_MS });
   }
 
   find(message: OutgoingMessage, nowMs: number): Queue | undefined {

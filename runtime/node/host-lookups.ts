@@ -8,6 +8,7 @@
  * - While a lookup is slow, callers get the addresses from the name's last lookup.
  */
 import type { LookupAddress } from 'node:dns';
+import { BoundedMap } from '../limits/bounded-map.ts';
 
 /** A lookup is slow after this time: longer than normal DNS, shorter than any connect timeout. */
 const SLOW_MS = 250;
@@ -24,7 +25,7 @@ interface Name {
 
 export class HostLookups {
   readonly #lookUp: (host: string) => Promise<Addresses>;
-  readonly #names = new Map<string, Name>();
+  readonly #names = new BoundedMap<string, Name>(NAMES_MAX);
   #silentTurns: Promise<unknown> = Promise.resolve();
 
   constructor(lookUp: (host: string) => Promise<Addresses>) {
@@ -33,7 +34,8 @@ export class HostLookups {
 
   /** Rejects with the error of the system's lookup. */
   addressesOf(host: string): Promise<Addresses> {
-    const name = this.#use(host);
+    const name: Name = this.#names.get(host) ?? { isSilent: false };
+    this.#names.renew(host, name);
     const running = (name.running ??= this.#begin(host, name));
     const { last } = name;
     if (last === undefined) return running;
@@ -41,15 +43,6 @@ export class HostLookups {
       const timer = setTimeout(() => resolve(last), SLOW_MS);
       void running.then(resolve, reject).finally(() => clearTimeout(timer));
     });
-  }
-
-  #use(host: string): Name {
-    const name = this.#names.get(host) ?? { isSilent: false };
-    this.#names.delete(host);
-    this.#names.set(host, name);
-    const [oldest = host] = this.#names.keys();
-    if (this.#names.size > NAMES_MAX) this.#names.delete(oldest);
-    return name;
   }
 
   #begin(host: string, name: Name): Promise<Addresses> {

@@ -4,15 +4,15 @@
  * old ciphers. Key and password are passed through pipes. The result depends only on these two.
  */
 import { createPrivateKey, type KeyObject } from 'node:crypto';
+import { BoundedMap } from '../limits/bounded-map.ts';
 
 const TIMEOUT_MS = 20_000;
 const PROGRAM = `
 const key = require('node:crypto').createPrivateKey(JSON.parse(fs.readFileSync(0, 'utf8')));
 process.stdout.write(key.export({ type: 'pkcs8', format: 'pem' }));`;
 
-/** A cache, because each port of a server opens the same keys. It is emptied when it is full. */
-const opened = new Map<string, KeyObject>();
-const OPENED_MAX = 4;
+/** A cache, because each port of a server opens the same keys. */
+const opened = new BoundedMap<string, KeyObject>(4);
 
 /** Throws Node's error if the key cannot be opened. */
 export function openPrivateKey(key: string, passphrase: string): KeyObject {
@@ -38,6 +38,5 @@ function openWithOldCiphers(input: string): KeyObject | undefined {
     { input, timeout: TIMEOUT_MS, env: { ...process.env, NODE_OPTIONS: '' } },
   );
   if (status !== 0) return undefined;
-  if (opened.size >= OPENED_MAX) opened.clear();
   return opened.set(input, createPrivateKey(stdout)).get(input);
 }

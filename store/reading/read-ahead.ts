@@ -6,6 +6,7 @@
  * part to the next, the following parts are read ahead. At most `RUNNING_MAX` reads run at a time, to
  * leave threads for syncs.
  */
+import { BoundedMap } from '../../runtime/mod.ts';
 import type { ColdFiles } from '../files/cold-files.ts';
 import type { OpenFiles } from '../files/open-files.ts';
 import type { Segments } from '../files/segments.ts';
@@ -36,7 +37,7 @@ export class ReadAhead {
   /** Whether to read more than consumers ask for. */
   readonly #isAhead: () => boolean;
   /** The known parts by number, least recently requested first. */
-  readonly #parts = new Map<number, Part>();
+  readonly #parts = new BoundedMap<number, Part>(KNOWN_MAX);
   readonly #next: Part[] = [];
   /** All reads share this buffer, because their result is not used. */
   #into = Buffer.alloc(0);
@@ -93,9 +94,7 @@ export class ReadAhead {
       part = { number, isRead: false, readers: [] };
       this.#next.push(part);
     }
-    this.#parts.delete(number);
-    this.#parts.set(number, part);
-    if (this.#parts.size > KNOWN_MAX) this.#parts.delete(firstOf(this.#parts));
+    this.#parts.renew(number, part);
     return part;
   }
 
@@ -141,9 +140,4 @@ export class ReadAhead {
 
 function partOf(offset: number): number {
   return Math.floor(offset / PART_BYTES);
-}
-
-function firstOf(parts: ReadonlyMap<number, unknown>): number {
-  const [first = 0] = parts.keys();
-  return first;
 }

@@ -7,7 +7,7 @@
  * error, as on a broker without replicas.
  */
 import { RECORD, RECORD_BYTES_MIN, SEAL_BYTES, viewOf } from '../../protocol/mod.ts';
-import type { Clock, Log } from '../../runtime/mod.ts';
+import { BoundedMap, type Clock, type Log } from '../../runtime/mod.ts';
 import { PAGE_BYTES } from '../files/segments.ts';
 import { requireDiskError } from '../files/store-error.ts';
 import type { ColdLog } from '../log/cold-log.ts';
@@ -62,7 +62,7 @@ export class LogRepair {
   readonly #damage: LogDamage;
   readonly #reader: RecordReader;
   /** The parts that could not be repaired, as a map from start to end. */
-  readonly #failures = new Map<number, number>();
+  readonly #failures = new BoundedMap<number, number>(FAILURES_MAX);
   readonly #record = new ScannedRecord();
   /** Records before this offset are always verified: they predate this process, or may be damaged. */
   #suspectEnd: number;
@@ -402,8 +402,6 @@ export class LogRepair {
   #noteFailure(from: number): void {
     const { log, logger } = this.#parts;
     if (this.#findFailureEnd(from) !== undefined) return;
-    const [oldest = 0] = this.#failures.keys();
-    if (this.#failures.size >= FAILURES_MAX) this.#failures.delete(oldest);
     const end = this.#damage.findAfter(from, log.writtenEnd)?.logOffset ?? log.writtenEnd;
     this.#failures.set(from, end);
     const file = log.segments.pathOf(log.segments.startFor(from));

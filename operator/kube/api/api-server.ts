@@ -5,7 +5,7 @@
  * request without an answer may have been processed, so it is repeated only if it is idempotent.
  * Otherwise the next reconcile reads the state and decides again.
  */
-import { type Clock, type Random, sleep } from '../../../runtime/mod.ts';
+import { backOffMs, type Clock, type Random, sleep } from '../../../runtime/mod.ts';
 import { KubeError } from '../errors.ts';
 import { BackPressure } from '../scheduling/back-pressure.ts';
 import { type RateLimit, RateLimiter } from '../scheduling/rate-limit.ts';
@@ -30,7 +30,7 @@ export type OnAnswer = (method: ApiRequest['method'], status: number, durationMs
 
 const TIMEOUT_MS = 20_000;
 const TRIES_MAX = 4;
-const RETRY_BASE_MS = 100;
+const RETRY = { firstMs: 200, maxMs: 800 };
 
 /** Protects the server from an operator that calls without end because of a bug. */
 const RATE_LIMIT: RateLimit = { perSecond: 200, burst: 400 };
@@ -111,8 +111,8 @@ export class ApiServer {
   }
 
   #pauseMs(tries: number, { retryAfterMs = 0 }: KubeError): number {
-    const backOffMs = RETRY_BASE_MS * 2 ** tries;
-    return Math.max(retryAfterMs, backOffMs + this.#random.below(backOffMs));
+    const pauseMs = backOffMs(RETRY, tries - 1);
+    return Math.max(retryAfterMs, pauseMs + this.#random.below(pauseMs));
   }
 }
 

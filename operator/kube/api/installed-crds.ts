@@ -8,9 +8,8 @@
  * while they are too old.
  */
 import type { KindName } from '../../../manifest/mod.ts';
-import { type Clock, type Log, type Random, sleep } from '../../../runtime/mod.ts';
+import { type Clock, jittered, type Log, type Random, sleep } from '../../../runtime/mod.ts';
 import { APPLY_CRDS, KubeError } from '../errors.ts';
-import { jittered } from '../scheduling/back-off.ts';
 import type { ApiServer } from './api-server.ts';
 import { findDocumentPath, missingFields, OPENAPI_ROOT } from './crd-fields.ts';
 

@@ -10,7 +10,14 @@
  *   sending such lists, it was restored from a backup, and the list is accepted.
  */
 import { MANAGED_BY } from '../../../manifest/mod.ts';
-import { type Clock, type Log, type Random, sleep } from '../../../runtime/mod.ts';
+import {
+  backOffMs,
+  type Clock,
+  jittered,
+  type Log,
+  type Random,
+  sleep,
+} from '../../../runtime/mod.ts';
 import type { ApiServer } from '../api/api-server.ts';
 import { completed } from '../api/client.ts';
 import { errorOf, errorOfWatch, isDone, type Page, requirePage } from '../api/responses.ts';
@@ -18,7 +25,6 @@ import { KubeError } from '../errors.ts';
 import { isKubeObject, type KubeObject } from '../objects/object.ts';
 import { includesVersion } from '../objects/resource-version.ts';
 import { collectionPath, MANAGED_BY_LABEL, type Resource } from '../objects/resources.ts';
-import { type BackOff, backOffMs, jittered } from '../scheduling/back-off.ts';
 import { slimObject } from './slim-object.ts';
 import { ALL, type Scope, type Store } from './store.ts';
 
@@ -51,7 +57,8 @@ const HEALTHY_MS = 120_000;
 /** A watch that ends within this time without events counts as a failure, and causes a back-off. */
 const SHORT_MS = 1_000;
 const STALE_LISTS_MAX = 3;
-const BACK_OFF: BackOff = { baseMs: 800, maxMs: 30_000, jitter: 0.2 };
+const BACK_OFF = { firstMs: 800, maxMs: 30_000 };
+const BACK_OFF_JITTER = 0.2;
 
 export class Reflector {
   readonly resource: Resource;
@@ -219,7 +226,8 @@ export class Reflector {
     // After these errors, list again: the store may be wrong, and no watch can resume from its version.
     if (cause === 'expired' || cause === 'malformed') this.#isListNeeded = true;
     this.#hooks.onRestart?.(cause);
-    const delayMs = Math.max(backOffMs(random, BACK_OFF, this.#failures), error.retryAfterMs ?? 0);
+    const pauseMs = jittered(random, backOffMs(BACK_OFF, this.#failures - 1), BACK_OFF_JITTER);
+    const delayMs = Math.max(pauseMs, error.retryAfterMs ?? 0);
     log.warn('Watch interrupted', {
       resource: this.resource.plural,
       ...(this.scope === ALL ? {} : { namespace: this.scope }),

@@ -7,14 +7,20 @@
  * take over no sooner than `LEASE_MS` after they last saw the Lease change, by their own clocks. The
  * times in the Lease are only for people.
  */
-import { type Clock, type Log, type Random, sleep, type Timer } from '../../../runtime/mod.ts';
+import {
+  type Clock,
+  jittered,
+  type Log,
+  type Random,
+  sleep,
+  type Timer,
+} from '../../../runtime/mod.ts';
 import type { ApiServer, Call } from '../api/api-server.ts';
 import { microTime } from '../api/events.ts';
 import { requireObject } from '../api/responses.ts';
 import { KubeError, LeadershipLostError, unlessBug } from '../errors.ts';
 import { type KubeObject, keyText } from '../objects/object.ts';
 import { collectionPath, objectPath, resources } from '../objects/resources.ts';
-import { jittered } from '../scheduling/back-off.ts';
 
 export const LEASE_MS = 15_000;
 export const RENEW_MS = 10_000;

@@ -7,6 +7,7 @@ import {
   AssertionError,
   assert,
   type Clock,
+  jittered,
   type Log,
   type Random,
   uuid,
@@ -24,7 +25,6 @@ import { BehindError, isBug, LeadershipLostError } from '../errors.ts';
 import { fencedAccess } from '../leadership/fenced-access.ts';
 import type { LabelSelector } from '../objects/label-selector.ts';
 import { type Key, type KubeObject, keyText } from '../objects/object.ts';
-import { jittered } from '../scheduling/back-off.ts';
 import { Workqueue } from '../scheduling/workqueue.ts';
 import type { Ownership } from './ownership.ts';
 import type { Context, Reconciler } from './reconciler.ts';

@@ -6,8 +6,7 @@
  * reconcile. The queue is only in memory, because it can be rebuilt from the objects. It holds at most
  * one key for each object.
  */
-import type { Clock, Random } from '../../../runtime/mod.ts';
-import { type BackOff, backOffMs } from './back-off.ts';
+import { backOffMs, type Clock, jittered, type Random } from '../../../runtime/mod.ts';
 import { DelayQueue } from './delay-queue.ts';
 import { FairQueue, type Priority, priorities } from './fair-queue.ts';
 
@@ -20,7 +19,8 @@ export interface WorkqueueHooks {
   readonly waitForCapacity?: () => Promise<void>;
 }
 
-const RETRY: BackOff = { baseMs: 100, maxMs: 60_000, jitter: 0.2 };
+const RETRY = { firstMs: 100, maxMs: 60_000 };
+const RETRY_JITTER = 0.2;
 
 export class Workqueue {
   readonly #clock: Clock;
@@ -89,7 +89,7 @@ export class Workqueue {
     const failures = this.failuresOf(item) + 1;
     this.#failures.set(item, failures);
     this.#hooks.onRetried?.();
-    this.#delayed.add(item, backOffMs(this.#random, RETRY, failures));
+    this.#delayed.add(item, jittered(this.#random, backOffMs(RETRY, failures - 1), RETRY_JITTER));
   }
 
   forget(item: string): void {

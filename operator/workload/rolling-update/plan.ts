@@ -14,7 +14,9 @@
  * - If an up-to-date pod does not start in time, no further serving pod is replaced.
  * - Everything that the next pod waits for is a named gate.
  */
+
 import type { Gate } from '../../../manifest/mod.ts';
+import { backOffMs } from '../../../runtime/mod.ts';
 import { timeText } from '../../kube/mod.ts';
 import type { HeldGate } from '../gates.ts';
 import type { NodeState } from '../node-state.ts';
@@ -155,14 +157,13 @@ function groupOf({ membership, name }: RollUnit): string {
   return membership?.group ?? name;
 }
 
-const BACK_OFF_MS = 10_000;
-const BACK_OFF_MS_MAX = 300_000;
+const BACK_OFF = { firstMs: 10_000, maxMs: 300_000 };
 
 /** The back-off gate after repeated replacements. The first two replacements are not delayed. */
 function backOffGates({ name, replaced }: RollUnit, nowMs: number): HeldGate[] {
   if (replaced === undefined || replaced.attempts < 2) return [];
   const { attempts, lastMs } = replaced;
-  const untilMs = lastMs + Math.min(BACK_OFF_MS_MAX, BACK_OFF_MS * 2 ** (attempts - 2));
+  const untilMs = lastMs + backOffMs(BACK_OFF, attempts - 2);
   if (nowMs >= untilMs) return [];
   const message = `the pod of ${name} was replaced ${attempts} times already; the next time is ${timeText(untilMs)}`;
   return [{ gate: 'BackOffOver', message }];

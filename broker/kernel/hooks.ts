@@ -114,6 +114,8 @@ export interface Feature {
   readonly grantQueues?: (requested: TopicConfig) => TopicConfig;
   /** The queues that are read without an offset of their own, by `topic@group`. */
   readonly listOtherReaders?: () => OtherReaders | undefined;
+  /** Whether new passwords may be encrypted with a key that is derived from the servers' password. */
+  readonly mayUseDerivedKeys?: () => boolean;
   /** Messages that have left the disk, and can still be read. */
   readonly archive?: Archive;
   /** The lag of groups in queues that have no ordinary offsets. */
@@ -147,6 +149,7 @@ type Answer =
   | 'limits'
   | 'grantQueues'
   | 'listOtherReaders'
+  | 'mayUseDerivedKeys'
   | 'archive'
   | 'otherLags'
   | 'listSubscribers'

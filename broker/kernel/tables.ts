@@ -176,9 +176,15 @@ export function openTables(base: Base, dropTopic: (name: string) => void) {
   };
 }
 
-function createUsers({ config, runtime }: Base, keys: KeyFile): Users {
+function createUsers({ config, features, runtime }: Base, keys: KeyFile): Users {
   const configured = new ConfiguredUsers(runtime, config);
   const findPasswords = () => configured.serverPasswords;
-  const ownKeys = new PasswordKeys(runtime.disk, config.serverUserPath, findPasswords);
+  const mayUseDerived = (): boolean => features.answer('mayUseDerivedKeys')?.() ?? true;
+  const ownKeys = new PasswordKeys(
+    runtime.disk,
+    config.serverUserPath,
+    findPasswords,
+    mayUseDerived,
+  );
   return new Users(configured, new StoredPasswords(runtime, keys, ownKeys));
 }

@@ -8,7 +8,7 @@ import { type Backup, keyIdOfObject, listBackups, neededKeyIds, type Origin } fr
 interface Users {
   readonly passwords: { readonly keys: KeyFile };
   readonly keyIds: readonly string[];
-  onKeyLeft: (id: string) => void;
+  readonly keyLeftListeners: ((id: string) => void)[];
 }
 
 export class BackupKeys {
@@ -22,9 +22,9 @@ export class BackupKeys {
     this.file = users.passwords.keys;
     this.#users = users;
     this.#store = store;
-    users.onKeyLeft = (id) => {
+    users.keyLeftListeners.push((id) => {
       if (id !== NO_KEY) this.#usedUntil.set(id, store.appendedEnd);
-    };
+    });
   }
 
   /** Keys that were in use after backup `last`, and are now out of use. A restore may need them. */

@@ -19,6 +19,7 @@ export function openKeyRotation(kernel: Kernel): Feature {
   return {
     info: () => rotation.runtimeInfo,
     services: { serving: rotation },
+    mayUseDerivedKeys: () => rotation.mayUseDerivedKeys,
     isReady: () => rotation.isReady,
   };
 }

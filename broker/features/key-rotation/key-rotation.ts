@@ -76,7 +76,6 @@ export class KeyRotation {
     this.#parts = parts;
     this.#keys = parts.users.passwords.keys;
     this.#wait = new KeyWait(parts.runtime.clock, parts);
-    parts.users.passwords.ownKeys.mayUseDerived = () => this.#wait.isOver;
     this.#job = new SlicedJob(parts.runtime.clock);
     this.#unusable = new SampledWarning(parts.runtime, 'Goes on with the old encryption keys');
   }
@@ -96,6 +95,10 @@ export class KeyRotation {
   }
 
   /** False while the broker lacks keys that it needed at startup. This stops a rolling update. */
+  get mayUseDerivedKeys(): boolean {
+    return this.#wait.isOver;
+  }
+
   get isReady(): boolean {
     if (this.#hasHadKeys) return true;
     const hasKeys = this.#findProblem()?.kind !== 'keyMissing';

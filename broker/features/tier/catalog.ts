@@ -23,7 +23,7 @@ const NOT_IN_LOG = Number.POSITIVE_INFINITY;
 export class TierCatalog {
   readonly changes = new Changes();
   isUnsaved = false;
-  onChange: () => void = () => undefined;
+  readonly listeners: (() => void)[] = [];
   readonly #log: LogEnds;
   readonly #entries = new Map<string, TieredFile>();
   /** For each unsettled entry: the log offset that must be flushed and confirmed to settle it. */
@@ -188,6 +188,6 @@ export class TierCatalog {
     this.#files = this.#filesInUse = undefined;
     this.isUnsaved = true;
     this.changes.note(key);
-    this.onChange();
+    for (const listener of this.listeners) listener();
   }
 }

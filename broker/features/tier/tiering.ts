@@ -146,10 +146,10 @@ export class Tiering {
       onFailure: this.#onReadFailure,
     });
     if (this.#retention.isOff) catalog.giveUpDropped();
-    catalog.onChange = () => {
+    catalog.listeners.push(() => {
       // Decide at the end of the turn: a starting broker may add entries and then remove them again.
       if (!this.#isUsed) runtime.clock.endOfTurn(() => this.#useIfNeeded());
-    };
+    });
     this.#useIfNeeded();
     role.whileMaster({ start: () => this.#lead(), stop: () => this.#term?.abort() });
   }

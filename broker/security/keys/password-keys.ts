@@ -18,19 +18,27 @@ const DERIVED_MAX = 64;
 const derivedKeys = new Map<string, Key>();
 
 export class PasswordKeys {
-  /** Whether new passwords may use a derived key. */
-  mayUseDerived = (): boolean => true;
   /** Empty if the servers' user has no folder. */
   readonly #path: string;
   readonly #disk: Disk;
   readonly #findPasswords: () => readonly string[];
+  readonly #mayUseDerived: () => boolean;
   #file: KeyFile | undefined;
   #passwords: readonly string[] = [];
   /** The last passwords since the start, in the order in which they first appeared. */
   #seen: readonly string[] = [];
 
-  /** `findPasswords` returns those of the servers' user, the current one first. */
-  constructor(disk: Disk, serverUserPath: string, findPasswords: () => readonly string[]) {
+  /**
+   * `findPasswords` returns those of the servers' user, the current one first. `mayUseDerived` says
+   * whether new passwords may use a key that is derived from one of them.
+   */
+  constructor(
+    disk: Disk,
+    serverUserPath: string,
+    findPasswords: () => readonly string[],
+    mayUseDerived = () => true,
+  ) {
+    this.#mayUseDerived = mayUseDerived;
     this.#disk = disk;
     this.#path = serverUserPath && `${serverUserPath}/passwordKeys`;
     this.#findPasswords = findPasswords;
@@ -44,7 +52,7 @@ export class PasswordKeys {
   get current(): Key | undefined {
     if (this.#file !== undefined) return this.#file.current;
     const [password] = this.#passwords;
-    return password !== undefined && this.mayUseDerived() ? deriveKey(password) : undefined;
+    return password !== undefined && this.#mayUseDerived() ? deriveKey(password) : undefined;
   }
 
   find(id: string): Key | undefined {

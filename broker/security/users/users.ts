@@ -45,7 +45,7 @@ export class Users {
   /** Called when the journal has changed an entry. */
   readonly journalListeners: (() => void)[] = [];
   /** Called when the last user that uses a key is changed or removed. The key may still be in use. */
-  onKeyLeft = (_id: string): void => undefined;
+  readonly keyLeftListeners: ((id: string) => void)[] = [];
   readonly tenants: Tenants = new Tenants((key) => {
     this.isUnsaved = true;
     this.#bounded = new WeakMap();
@@ -294,7 +294,7 @@ export class Users {
     for (const [form, names] of byForm) {
       if (!names.delete(name) || names.size > 0) continue;
       byForm.delete(form);
-      this.onKeyLeft(keyIdOfForm(form));
+      for (const listener of this.keyLeftListeners) listener(keyIdOfForm(form));
     }
     for (const form of stored ? formsOf(stored) : []) {
       byForm.set(form, (byForm.get(form) ?? new Set<string>()).add(name));

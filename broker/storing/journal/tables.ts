@@ -94,9 +94,9 @@ export class Tables {
       assert(!this.rows.some((row) => row.name === name), `one table for ${name}`);
       const row: Row = { name, table, urgent: new Set(), batched: new Set() };
       this.rows.push(row);
-      table.changes.onChange = (key, isUrgent) => {
+      table.changes.listeners.push((key, isUrgent) => {
         for (const listener of this.#listeners) listener(row, key, isUrgent);
-      };
+      });
     }
     this.rows.sort((a, b) => JOURNAL_TABLES.indexOf(a.name) - JOURNAL_TABLES.indexOf(b.name));
   }

@@ -1,6 +1,6 @@
 /** Tells the metadata journal of a changed entry. A change that is not urgent may wait for a batch. */
 export class Changes {
-  onChange: (key: string, isUrgent: boolean) => void = () => undefined;
+  readonly listeners: ((key: string, isUrgent: boolean) => void)[] = [];
   /** How many changes were noted. */
   count = 0;
   #unsaved: Set<string> | undefined;
@@ -9,7 +9,7 @@ export class Changes {
   note(key: string, isUrgent = true): void {
     this.count++;
     this.#unsaved?.add(key);
-    this.onChange(key, isUrgent);
+    for (const listener of this.listeners) listener(key, isUrgent);
   }
 
   /** The keys that changed since the last call. Keys are kept only after the first call. */

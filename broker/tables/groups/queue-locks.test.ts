@@ -78,7 +78,7 @@ test('a full table renews its locks, and grants new ones when others have ended'
 test('the renewal of an expired lock is a change that replicas must copy', () => {
   const { locks, pass } = locksAt();
   const urgencies: boolean[] = [];
-  locks.changes.onChange = (_, isUrgent) => void urgencies.push(isUrgent);
+  locks.changes.listeners.push((_, isUrgent) => void urgencies.push(isUrgent));
   for (const ms of [0, 59_000, 61_000]) {
     pass(ms);
     locks.lock('g', [queue(0)], 'a');

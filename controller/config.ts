@@ -141,7 +141,8 @@ export const controllerSchema: Schema<typeof controllerOptions> = {
 const parsedPeers = new WeakMap<ControllerConfig, { text: string; peers: readonly Member[] }>();
 
 export function peersOf(config: ControllerConfig): readonly Member[] {
-  const [text, parsed] = [config.controllerDLegerPeers, parsedPeers.get(config)];
+  const text = config.controllerDLegerPeers;
+  const parsed = parsedPeers.get(config);
   if (parsed?.text === text) return parsed.peers;
   const matches = text.matchAll(/([^;-]+)-([^;]*)/g);
   const peers = Array.from(matches, ([, id = '', address = '']) => ({ id, address }));

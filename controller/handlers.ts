@@ -116,7 +116,8 @@ const ofBrokers = {
   },
 
   async CONTROLLER_ELECT_MASTER({ header }, parts) {
-    const [{ brokerName, designateElect }, { elections, groups }] = [header, parts];
+    const { brokerName, designateElect } = header;
+    const { elections, groups } = parts;
     // RocketMQ sends -1 if the request names no broker.
     const brokerId = header.brokerId === -1 ? undefined : header.brokerId;
     const why = designateElect === true ? 'requested' : 'notAlive';
@@ -125,7 +126,8 @@ const ofBrokers = {
     const handedOver = isByPerson ? await election.askForHandOver(brokerId) : undefined;
     const outcome = handedOver ?? (await election.hold({ why, brokerId, asker: header }));
     if (!(outcome instanceof Failure)) return answerToElection(outcome, true);
-    const [group, { name, message: remark }] = [groups.find(brokerName), outcome];
+    const group = groups.find(brokerName);
+    const { name, message: remark } = outcome;
     const code = responseCodes.CONTROLLER_MASTER_STILL_EXIST;
     if (group && name === 'MasterStillExists') return { code, remark, ...answerToElection(group) };
     const hasLost = name === 'MasterNotAvailable' && brokerId !== undefined;

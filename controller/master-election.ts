@@ -57,7 +57,8 @@ export class MasterElection {
   }
 
   scan(pauseMs: number, ledMs: number): void {
-    const [{ clock, node }, { group }] = [this.#parts, this];
+    const { clock, node } = this.#parts;
+    const { group } = this;
     if (pauseMs > 0 || !node.isLeader) this.#stalled = new StalledMasters();
     this.onLost(this.live.expire(clock.monotonicMs(), pauseMs), 'silent');
     if (group === undefined || !node.isLeader) this.#waiting = {};
@@ -100,7 +101,8 @@ export class MasterElection {
   ): Promise<BrokerGroup> {
     return this.#inTurn(async () => {
       await this.#parts.node.readBarrier();
-      const [{ group }, heard] = [this, this.live.ids];
+      const { group } = this;
+      const heard = this.live.ids;
       if (group === undefined) throw new Failure('AlterSyncStateSetFailed', UNKNOWN_GROUP);
       const { requiredCopies, syncStateSet: asked } = change;
       const reason = rules.findReasonToWait(group, asked.length, requiredCopies, declaredSize);
@@ -121,7 +123,8 @@ export class MasterElection {
 
   /** Holds an election. If the outcome is `MasterNotAvailable`, the master's term ends. */
   hold(occasion: Occasion): Promise<Outcome> {
-    const [{ log, node }, brokerName] = [this.#parts, this.#name];
+    const { log, node } = this.#parts;
+    const brokerName = this.#name;
     return this.#inTurn(async () => {
       await node.readBarrier();
       const now = this.group && this.situationOf(this.group);
@@ -158,7 +161,8 @@ export class MasterElection {
   }
 
   findSuccessor(): number | undefined {
-    const [{ group }, wanted] = [this, this.#wanted];
+    const { group } = this;
+    const wanted = this.#wanted;
     if (wanted === undefined || wanted.masterEpoch !== group?.masterEpoch) return undefined;
     return this.live.ids.find((id) => id === wanted.brokerId && group.syncStateSet.includes(id));
   }

@@ -33,7 +33,8 @@ export class RaftMembership {
   /** Starts the next membership change, if one is needed. Call this regularly. */
   reconcile(): void {
     const { config, log, node } = this.#parts;
-    const [list, members] = [textOf(peersOf(config)), textOf(node.members)];
+    const list = textOf(peersOf(config));
+    const members = textOf(node.members);
     if (list !== this.#done) this.#done = list === members && node.isInQuorum ? list : undefined;
     const problem = this.#findProblem();
     const warning = list === members || node.isBehind ? undefined : problem;

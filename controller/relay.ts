@@ -33,7 +33,8 @@ export class Relay {
 
   /** Forwards a request, unless `isLate` says that its sender has given up and expects no effect. */
   async ask({ command: { code, fields, body }, connection, name }: Asked, isLate: () => boolean) {
-    const [client, leader] = [this.#clientFor(this), this.#node.leader];
+    const client = this.#clientFor(this);
+    const leader = this.#node.leader;
     try {
       if (leader) await client.connect(leader.address);
       if (leader && !isLate()) {
@@ -50,7 +51,8 @@ export class Relay {
 
   /** Forwards a heartbeat over a link that closes with `connection`, so the leader sees a crash. */
   passHeartbeat({ code, fields }: Command, connection: object): void {
-    const [client, leader] = [this.#clientFor(connection), this.#node.leader];
+    const client = this.#clientFor(connection);
+    const leader = this.#node.leader;
     if (leader) client.notify(leader.address, { code, fields }).catch(() => undefined);
   }
 

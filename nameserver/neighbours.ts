@@ -30,7 +30,8 @@ export function findNeighbours(routes: Routes, cluster: string, brokerName: stri
 
 /** Counts the groups for which `isBefore` holds, by binary search. They must come first in `groups`. */
 function countWhile(groups: readonly BrokerGroup[], isBefore: (group: BrokerGroup) => boolean) {
-  let [low, high] = [0, groups.length];
+  let low = 0;
+  let high = groups.length;
   while (low < high) {
     const middle = (low + high) >> 1;
     if (isBefore(groups[middle] as BrokerGroup)) low = middle + 1;

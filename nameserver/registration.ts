@@ -43,7 +43,8 @@ export function readRegistration(
   const topics = new Map<string, TopicQueues>();
   let last = registration.fallback();
   let queues: TopicQueues | undefined;
-  let [bytes, count] = [0, 0];
+  let bytes = 0;
+  let count = 0;
   for (last of partsOf(body, version, inflatedBytesMax)) {
     for (const [name, config] of last.topicConfigSerializeWrapper.topicConfigTable) {
       bytes += TOPIC_BYTES + entryBytesOf(name);

@@ -141,7 +141,8 @@ export class Leadership {
     );
     this.#isHeartbeatDue = false;
     this.#sentRound = this.#round;
-    const [{ transfer }, { lastIndex }] = [this, this.#log];
+    const { transfer } = this;
+    const { lastIndex } = this.#log;
     if (transfer?.isSent === false && this.#followers.get(transfer.to)?.match === lastIndex) {
       transfer.isSent = true;
       messages.push({ kind: 'take-over', ...this.#envelope(transfer.to) });

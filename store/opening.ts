@@ -158,7 +158,8 @@ type Held = Pick<StoreParts, 'lock' | 'background'>;
 
 /** If the log was just converted from DLedger, `committed` is how far RocketMQ had committed it. */
 function assemble(runtime: StoreRuntime, options: StoreOptions, held: Held, committed = 0) {
-  const [{ clock, disk, log: logger }, { folder, startsAsReplica }] = [runtime, options];
+  const { clock, disk, log: logger } = runtime;
+  const { folder, startsAsReplica } = options;
   const startedMs = clock.monotonicMs();
   const found = openFiles(runtime, options, held.background, committed);
   const { wasCrash, segments, checkpoint, extents, indexGap: gap } = found;
@@ -234,7 +235,8 @@ function reportOpened(
   { log, recovered, wasCrash }: Pick<StoreParts, 'log' | 'recovered' | 'wasCrash'>,
   startedMs: number,
 ): void {
-  const [{ minOffset, writtenEnd: maxOffset }, { scannedBytes }] = [log, recovered];
+  const { minOffset, writtenEnd: maxOffset } = log;
+  const { scannedBytes } = recovered;
   const tookMs = Math.round(clock.monotonicMs() - startedMs);
   logger.info('Opened the store', { folder, wasCrash, minOffset, maxOffset, scannedBytes, tookMs });
 }
@@ -255,7 +257,8 @@ function createRepairs(
     Pick<StoreParts, 'coldLog' | 'extents' | 'log' | 'recovered' | 'truncationArchive'>,
 ): Repairs {
   const dispatchEnd = (): number => parts.dispatch.end;
-  const [{ clock, log: logger }, { skipped }] = [runtime, parts.recovered];
+  const { clock, log: logger } = runtime;
+  const { skipped } = parts.recovered;
   return new Repairs({ ...parts, runtime, options, clock, logger, dispatchEnd, skipped });
 }
 

@@ -165,7 +165,8 @@ export class RawLog {
   /** The log offsets of the queue's pending messages, and whether a repair may bring more. */
   pendingRecords(queue: ConsumeQueue): { starts: number[]; awaitsRepair: boolean } {
     const { dispatch, log, recovered, repair } = this.#parts;
-    const [name, count] = [Buffer.from(queue.topic.name), queue.nextOffset - queue.maxOffset];
+    const name = Buffer.from(queue.topic.name);
+    const count = queue.nextOffset - queue.maxOffset;
     const found = { starts: [] as number[], awaitsRepair: false };
     const add = (record: ScannedRecord): void => {
       const isOfTopic = name.compare(record.buffer, record.topicStart, record.topicEnd) === 0;

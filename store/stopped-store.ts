@@ -70,7 +70,8 @@ export class StoppedStore implements Disposable {
       using files = new FileSequence(this.#disk, starts, pathOf);
       const entryAt = (index: number): Buffer =>
         files.find(index * entryBytes, entryBytes) ?? Buffer.alloc(entryBytes);
-      const [first, limit] = [(starts[0] ?? 0) / entryBytes, files.findEnd() / entryBytes];
+      const first = (starts[0] ?? 0) / entryBytes;
+      const limit = files.findEnd() / entryBytes;
       const max = searchQueue(first, limit, (at) => entryAt(at).readInt32BE(SIZE_AT) > 0);
       const min = searchQueue(first, max, (at) => readLong(entryAt(at), 0) < this.logStart);
       if (entryBytes === ENTRY_BYTES) return { min, max };

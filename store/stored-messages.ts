@@ -236,7 +236,8 @@ export class StoredMessages {
 
   /** Waits, for a limited time, until the topic's messages from `first` on are intact or lost. */
   async whenIntact(topic: string, first: number): Promise<void> {
-    const [{ clock }, { skipped }] = [this.parts.runtime, this.parts.repair];
+    const { clock } = this.parts.runtime;
+    const { skipped } = this.parts.repair;
     const untilMs = clock.monotonicMs() + REPAIR_MS_MAX;
     while (skipped.holdsAppends) await sleep(clock, REPAIR_CHECK_MS);
     for (const queue of this.topicNames.has(topic) ? this.queuesOf(topic) : []) {

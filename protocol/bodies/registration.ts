@@ -106,7 +106,8 @@ function* decodeCompressed(reader: PartReader, version: number): Generator<Regis
     bytes += part.length;
     if (bytes < PART_BYTES) continue;
     yield { filterServerList: [], topicConfigSerializeWrapper: { ...empty, topicConfigTable } };
-    [topicConfigTable, bytes] = [new Map(), 0];
+    topicConfigTable = new Map();
+    bytes = 0;
   }
   const filterServerList = filterServers.decode(reader.part());
   const topicQueueMappingInfoMap = version >= MAPPINGS_VERSION ? decodeMappings(reader) : new Map();

@@ -32,7 +32,8 @@ interface Described {
  * do not block a switchover.
  */
 export function findSiteDifferences(primary?: Described, standby?: Described): string[] {
-  const [from, to] = [primary?.setup, standby?.setup];
+  const from = primary?.setup;
+  const to = standby?.setup;
   if (from === undefined || to === undefined) return [];
   const found = [...from.settings].flatMap(([name, value]) => {
     const other = to.settings.get(name) ?? value;

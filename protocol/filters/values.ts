@@ -56,7 +56,8 @@ function compareText(left: string, right: string | boolean | TypedNumber): numbe
 }
 
 export function compareAsDecimals(left: string, right: string): number | typeof FAILED {
-  const [first, second] = [numberIn(left, 'double'), numberIn(right, 'double')];
+  const first = numberIn(left, 'double');
+  const second = numberIn(right, 'double');
   return first === undefined || second === undefined ? FAILED : compareNumbers(first, second);
 }
 

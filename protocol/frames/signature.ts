@@ -117,6 +117,7 @@ function sign(text: string, body: Buffer, secretKey: string): string {
 
 /** Compares in constant time, so that the timing does not reveal where the texts differ. */
 function isSameSecret(given: string, expected: string): boolean {
-  const [one, other] = [Buffer.from(given), Buffer.from(expected)];
+  const one = Buffer.from(given);
+  const other = Buffer.from(expected);
   return one.length === other.length && timingSafeEqual(one, other);
 }

@@ -45,7 +45,8 @@ export function isTooDeep(text: string): boolean {
 
 /** Whether standard JSON stays within `DEPTH_MAX` and has no number longer than `digitsMax` digits. */
 function isWithinLimits(text: string, digitsMax = EXACT_DIGITS): boolean {
-  let [depth, digits] = [0, 0];
+  let depth = 0;
+  let digits = 0;
   for (let at = 0; at < text.length; at++) {
     const unit = text.charCodeAt(at);
     digits = unit >= 0x30 && unit <= 0x39 ? digits + 1 : 0;

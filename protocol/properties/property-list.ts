@@ -33,7 +33,8 @@ const EXTRA_BYTES = 256;
 const UTF8_BYTES_PER_UNIT = 3;
 const WORD_BYTES = 4;
 const DOUBLE_BYTES = 8;
-const [FNV_BASIS, FNV_PRIME] = [0x811c9dc5, 0x01000193];
+const FNV_BASIS = 0x811c9dc5;
+const FNV_PRIME = 0x01000193;
 
 /** A property's positions in the list's memory. Its name and value are decoded on first use. */
 class Item {

@@ -78,7 +78,8 @@ export class CallLimit {
   }
 
   #hasMany(own: Amount, count: number, bytes: number): boolean {
-    const [all, max] = [this.#all, this.#max];
+    const all = this.#all;
+    const max = this.#max;
     const countMax = Math.min(OWN.count, (max.count - all.count) * SHARE_OF_FREE.count);
     const bytesMax = (max.bytes - all.bytes) * SHARE_OF_FREE.bytes;
     return (

@@ -64,7 +64,8 @@ export class MessageSpans {
 
   #begin(span: Pick<Span, 'operation' | 'message' | 'group'>, { host, port }: Address) {
     const clock = this.#clock;
-    const [startMs, openedMs] = [clock.wallMs(), clock.monotonicMs()];
+    const startMs = clock.wallMs();
+    const openedMs = clock.monotonicMs();
     const attributes = { 'client.address': host, 'client.port': port };
     return (error: string | undefined): void => {
       const endMs = startMs + clock.monotonicMs() - openedMs;

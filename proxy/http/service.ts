@@ -160,7 +160,8 @@ export class ApiService implements HttpService {
     let clientId = '';
     this.openCalls++;
     try {
-      const [topic, group] = [resourceOf(match[1]), resourceOf(match[2])];
+      const topic = resourceOf(match[1]);
+      const group = resourceOf(match[2]);
       const query = row.query.read(decodeQuery(match[3] ?? '', row.query.members ?? {}), '');
       clientId = clientIdOf(http, query);
       // The parts of a request that the access rules need.

@@ -93,7 +93,8 @@ class Types {
   }
 
   toFile(parts: Described<typeof fileDescriptor> & { readonly name: string }): DescribedFile {
-    const [packageName, messageType] = [this.#packageName, this.#messages];
+    const packageName = this.#packageName;
+    const messageType = this.#messages;
     const writer = new WireWriter();
     fileDescriptor.encode(writer, { ...parts, packageName, messageType, syntax: 'proto3' });
     return {

@@ -80,7 +80,8 @@ export class CompactedQueue {
 
   /** The first queue offset still in the log. The result may be too low if an entry is damaged. */
   get logStart(): number {
-    const [{ queue }, { minOffset }] = [this, this.#parts.log];
+    const { queue } = this;
+    const { minOffset } = this.#parts.log;
     if (this.#logMin === minOffset) return queue.minOffset;
     queue.correctMin(minOffset);
     if (this.#isInLog(queue.minOffset)) this.#logMin = minOffset;
@@ -95,7 +96,8 @@ export class CompactedQueue {
   }
 
   #isInLog(offset: number): boolean {
-    const [{ queue }, { minOffset }] = [this, this.#parts.log];
+    const { queue } = this;
+    const { minOffset } = this.#parts.log;
     return minOffset === 0 || offset >= queue.maxOffset || queue.logOffsetOf(offset) >= minOffset;
   }
 

@@ -243,7 +243,8 @@ export class FilePairs {
   }
 
   #search(pair: Pair, count: number, isBefore: (unit: UnitView) => boolean): number {
-    let [low, high] = [0, count];
+    let low = 0;
+    let high = count;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (isBefore(this.#unitsOf(pair, middle, 1))) low = middle + 1;

@@ -12,7 +12,8 @@ import {
 } from '../../protocol/mod.ts';
 import { ScannedRecord } from '../log/log-scan.ts';
 
-const [scanned, seal] = [new ScannedRecord(), new RecordSeal()];
+const scanned = new ScannedRecord();
+const seal = new RecordSeal();
 
 export class KeptRecord {
   readonly view = new RecordView();
@@ -55,7 +56,8 @@ export class KeptRecord {
 
 /** Splits consecutive records into one buffer each. Throws `MalformedFrame`. */
 export function splitRecords(bytes: Buffer): Buffer[] {
-  const [view, records] = [new RecordView(), [] as Buffer[]];
+  const view = new RecordView();
+  const records: Buffer[] = [];
   for (let at = 0; at < bytes.length; at += view.size) {
     records.push(bytes.subarray(at, at + view.read(bytes, at).size));
   }

@@ -33,7 +33,8 @@ export function* salvage(
   const lacksEnd = scans.slice(-1).some(isUnreadable);
   let open: FileScan[] = [];
   let run: Buffer[] = [];
-  let [end, runBytes] = [0, 0];
+  let end = 0;
+  let runBytes = 0;
   while (open.length + waiting.length > 0) {
     const isDue = firstOffsetOf(waiting) <= firstOffsetOf(open);
     if (isDue) open.unshift(waiting.shift() as FileScan);
@@ -49,7 +50,8 @@ export function* salvage(
     open = open.filter(({ head }) => head !== undefined).sort(byOffset);
     if (runBytes < RUN.bytes) continue;
     yield* write(run);
-    [run, runBytes] = [[], 0];
+    run = [];
+    runBytes = 0;
   }
   yield* write(run);
   return lacksEnd ? Math.min(lostFrom, end) : lostFrom;
@@ -131,7 +133,8 @@ class FileScan {
     this.hasSkipped = false;
     while (this.#position + RECORD_BYTES_MIN <= this.#bytes) {
       if (this.#ahead.length < RECORD_BYTES_MIN) yield* this.#load(RUN.bytes);
-      const [size, magic] = [this.#ahead.readInt32BE(0), this.#ahead.readInt32BE(4)];
+      const size = this.#ahead.readInt32BE(0);
+      const magic = this.#ahead.readInt32BE(4);
       const left = this.#bytes - this.#position;
       if (magic === MAGIC_BLANK && size === left) return;
       const isLikely = isMagic(magic) && size > 0 && size <= Math.min(left, RECORD_BYTES_MAX);
@@ -166,7 +169,8 @@ class FileScan {
   }
 
   *#load(wanted: number): Work {
-    const [path, position] = [this.#path, this.#position];
+    const path = this.#path;
+    const position = this.#position;
     const bytes = Math.min(wanted, this.#bytes - position);
     yield { loads: [{ path, position, bytes }] };
     this.#ahead = Buffer.alloc(bytes);

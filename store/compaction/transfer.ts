@@ -173,7 +173,8 @@ function* fill(
   { cleanEnd, lacksKeys, reliedEnd, topic }: OfferedQueue,
   end: number,
 ): Work<QueueState> {
-  let [from, takenEnd] = [0, 0];
+  let from = 0;
+  let takenEnd = 0;
   while (from < end) {
     const records = requireAscending(yield* resultOf(fetch(from)), from, topic);
     if (records.length === 0) break;

@@ -84,7 +84,8 @@ export class Dispatch {
     { logOffset, queueOffset }: { readonly logOffset: number; readonly queueOffset: number },
     change: Jump['change'],
   ): void {
-    const [topic, former] = [queue.topic.name, queue.nextOffset];
+    const topic = queue.topic.name;
+    const former = queue.nextOffset;
     if (former === queue.maxOffset && !this.hasJump(topic)) change(queue);
     else this.#jumps.push({ logOffset, topic, former, change });
     queue.nextOffset = queueOffset;

@@ -135,7 +135,8 @@ export class ColdFiles {
 
   /** Like `map`. In an attempt, the missing data of all items is loaded together. */
   readEach<I, T>(items: Iterable<I>, read: (item: I) => T): T[] {
-    const [results, missing]: [T[], FileRange[]] = [[], []];
+    const results: T[] = [];
+    const missing: FileRange[] = [];
     for (const item of items) {
       try {
         results.push(read(item));
@@ -192,7 +193,8 @@ export class ColdFiles {
 
   /** Returns the result of `read`, or `NOT_LOADED`. */
   #attempt<T>(read: () => T, progress?: Progress): T | Error {
-    const [{ isTrying }, outer] = [this, this.#progress];
+    const { isTrying } = this;
+    const outer = this.#progress;
     this.isTrying = true;
     this.#progress = progress;
     try {

@@ -279,7 +279,8 @@ export class Segments {
       // A file that cannot be opened is not damage, so let `fileAt` throw.
       const file = this.fileAt(at);
       if (!this.tryRead(page, at)) {
-        const [inFile, half] = [at % this.fileBytes, at % entryBytes];
+        const inFile = at % this.fileBytes;
+        const half = at % entryBytes;
         file.write(page.fill(0), inFile);
         if (half > 0) file.write(Buffer.alloc(half), inFile - half);
       }

@@ -176,7 +176,8 @@ export class MessageIndex {
       this.#noteEnd();
     }
     const place = this.#files.findIndex(({ beginOffset }) => beginOffset >= logOffset);
-    const [before, behind] = [this.#files[place - 1], this.#files[place]];
+    const before = this.#files[place - 1];
+    const behind = this.#files[place];
     assert(behind !== undefined, `the index to go on at ${logOffset}`);
     const name =
       before === undefined ? BigInt(behind.name) - FILES_BEFORE : BigInt(before.name) + 1n;
@@ -395,7 +396,8 @@ export class MessageIndex {
 
   /** Adds keys inside a `ColdFiles` attempt. Loads their slots first, so adding is not interrupted. */
   #flushInAttempt(count: number): void {
-    const [{ cold }, file] = [this.#deps, this.#files.at(-1)];
+    const { cold } = this.#deps;
+    const file = this.#files.at(-1);
     if (count > 0 && file?.slots.isLoaded === false) {
       const { path, slots } = file;
       cold.readEach(this.#buffered.hashes.subarray(0, count), (hash) => {

@@ -277,7 +277,8 @@ export class LightFiles {
     const { entries } = this.state;
     if (entries.end === 1) return entries.start === 1;
     if (entries.segments.isEmpty || entries.start >= entries.end) return false;
-    const [first, last] = [entries.find(entries.start), entries.find(entries.end - 1)];
+    const first = entries.find(entries.start);
+    const last = entries.find(entries.end - 1);
     if (first === undefined || last === undefined) return false;
     if (entries.start > 1 && first.logOffset >= segments.start) return false;
     if (last.logOffset < segments.start) return true;

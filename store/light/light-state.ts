@@ -155,7 +155,8 @@ export class LightState {
 
   /** The number of the first entry that `matches`. All entries after it must match too. */
   firstWhere(matches: (entry: LightEntry) => boolean, from: number): number {
-    let [low, high] = [from, this.entries.end];
+    let low = from;
+    let high = this.entries.end;
     while (low < high) {
       const middle = Math.floor((low + high) / 2);
       if (matches(this.entry(middle))) high = middle;

@@ -150,7 +150,9 @@ export class NameIndex {
   /** The name's index in `#places`, or the free index where the name belongs. */
   #search(name: string): number {
     this.#encode(name);
-    const [length, hash, places] = [this.#length, this.#hash, this.#places];
+    const length = this.#length;
+    const hash = this.#hash;
+    const places = this.#places;
     const mask = places.length - 1;
     let place = hash & mask;
     for (; places[place] !== 0; place = (place + 1) & mask) {

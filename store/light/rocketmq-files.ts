@@ -64,7 +64,8 @@ export class RocketmqFiles {
     const file = this.#disk.open(`${folder}/${last.name}`, 'read');
     try {
       const entry = Buffer.alloc(ENTRY_BYTES);
-      let [low, high] = [0, Math.floor(file.size() / ENTRY_BYTES)];
+      let low = 0;
+      let high = Math.floor(file.size() / ENTRY_BYTES);
       while (low < high) {
         const middle = (low + high) >> 1;
         file.read(entry, middle * ENTRY_BYTES);

@@ -38,7 +38,8 @@ export function alignQueues(parts: AlignmentParts, wanted: QueueEnds): boolean {
   const isUnused = (queue: ConsumeQueue): boolean => !mayHaveLater(parts, queue, at);
   if (ends.size === 0 && queues.queuesOf(name).every(isUnused)) return false;
   for (const queue of findMisaligned(parts, wanted)) {
-    const [end, { maxOffset, minOffset, nextOffset }] = [ends.get(queue.queueId) ?? 0, queue];
+    const end = ends.get(queue.queueId) ?? 0;
+    const { maxOffset, minOffset, nextOffset } = queue;
     // If the queue still has older messages, the missing ones have not expired, so repair them.
     const mayBeDamaged = minOffset < maxOffset || parts.repair.skipped.areOpen;
     if (end > 0 && mayBeDamaged && maxOffset === nextOffset) {

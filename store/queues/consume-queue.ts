@@ -220,7 +220,8 @@ export abstract class ConsumeQueue {
    * entry.
    */
   isOutOfOrder(offset: number): boolean {
-    const [logOffset, before] = [this.logOffsetOf(offset), this.firstOfRecord(offset) - 1];
+    const logOffset = this.logOffsetOf(offset);
+    const before = this.firstOfRecord(offset) - 1;
     if (logOffset < 0 || before < this.firstEntry) return false;
     const run = new QueueEntries();
     this.entries(before, 1, run);
@@ -265,7 +266,8 @@ export function searchQueue(
   end: number,
   isBefore: (offset: number) => boolean | undefined,
 ): number {
-  let [low, high] = [from, end];
+  let low = from;
+  let high = end;
   while (low < high) {
     const middle = low + Math.floor((high - low) / 2);
     let answer = isBefore(middle);

@@ -93,7 +93,8 @@ export class Extents {
   #loadQueues(bytes: Buffer): void {
     const view = viewOf(bytes);
     // The queues of a topic mostly follow each other, so the topic's name is decoded only once.
-    let [topic, topicBytes] = ['', bytes.subarray(0, 0)];
+    let topic = '';
+    let topicBytes = bytes.subarray(0, 0);
     for (let at = HEADER_BYTES; at + QUEUE_BYTES <= bytes.length; at = this.#size) {
       const start = at + QUEUE_BYTES;
       const end = start + view.getUint8(at + AT.name);

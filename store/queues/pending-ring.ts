@@ -83,8 +83,10 @@ export class PendingRing {
   repeat(count: number): void {
     for (let added = 0; added < count; added++) {
       const last = (this.#tail - 1) & this.#mask;
-      const [end, size] = [this.#ends[last] as number, this.#sizes[last] as number];
-      const [tagsCode, time] = [this.#tags[last] as number, this.#times[last] as number];
+      const end = this.#ends[last] as number;
+      const size = this.#sizes[last] as number;
+      const tagsCode = this.#tags[last] as number;
+      const time = this.#times[last] as number;
       this.push(this.#queues[last] as number, end, size);
       this.describe(tagsCode, time);
     }
@@ -154,7 +156,7 @@ export class PendingRing {
   }
 
   hasStart(offset: number): boolean {
-    for (let [low, high] = [this.#head, this.#tail]; low < high;) {
+    for (let low = this.#head, high = this.#tail; low < high;) {
       const middle = Math.floor((low + high) / 2);
       const place = middle & this.#mask;
       const start = (this.#ends[place] as number) - (this.#sizes[place] as number);

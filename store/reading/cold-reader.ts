@@ -75,7 +75,8 @@ export class ColdReader {
    */
   loadsOrReads(asked: QueueQuery, result: QueueRead, done: () => void): boolean {
     const query = Object.assign(new QueueQuery(), asked);
-    const [{ offset }, queue] = [query, query.queue as ConsumeQueue];
+    const { offset } = query;
+    const queue = query.queue as ConsumeQueue;
     const read = (): void => {
       if (query.accepts !== undefined) {
         query.entriesMax = this.requireMessages(queue, offset, this.#filteredEntries);
@@ -156,7 +157,8 @@ export class ColdReader {
       const coldEnd = this.#parts.coldLog.end;
       queue.entries(from, count, run);
       for (let index = 0; index < run.count; index++) {
-        const [start, size] = [run.logOffset(index), run.size(index)];
+        const start = run.logOffset(index);
+        const size = run.size(index);
         const isCold = start >= log.minOffset && start + size <= Math.min(coldEnd, log.writtenEnd);
         if (run.isMessage(index) && isCold) records.push(log.segments.rangeAt(start, size));
       }
@@ -286,7 +288,8 @@ export class ColdReader {
   #loadsSpans(read: QueueRead, done: () => void): boolean {
     const { cold, log } = this.#parts;
     const { isFarBehind, lengths, spans, starts } = read;
-    const [start, end] = [starts[0] as number, endOf(read)];
+    const start = starts[0] as number;
+    const end = endOf(read);
     if (log.prefetcher.hasPassed(start, end)) return false;
     if (isFarBehind || !isSparse(read)) return this.#readAhead.begin(read, done);
     const ranges = starts

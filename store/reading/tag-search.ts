@@ -143,7 +143,10 @@ function findNewest(walks: readonly Walk[]): Walk | undefined {
   for (const walk of walks) {
     const hasEnded = walk.range !== undefined && walk.range.end <= walk.range.first;
     const offset = walk.candidates.at(-1)?.logOffset ?? (hasEnded ? -1 : walk.readFrom);
-    if (offset > newestOffset) [newest, newestOffset] = [walk, offset];
+    if (offset > newestOffset) {
+      newest = walk;
+      newestOffset = offset;
+    }
   }
   return newest;
 }

@@ -97,11 +97,15 @@ export function skipRecords(records: Buffer, offset: number, fromMs: number) {
 
 /** Adds matching records to `result`. Returns the offset of the first unexamined record, if any. */
 function select(records: Buffer, query: QueueQuery, result: QueueRead, parts: TieredReadParts) {
-  const [view, taken] = [viewOf(records), [] as Buffer[]];
+  const view = viewOf(records);
+  const taken: Buffer[] = [];
   const messagesMax = Math.min(query.messagesMax, parts.limits.messagesInMemory);
   const bytesMax = Math.min(query.bytesMax, parts.limits.bytesInMemory);
   // Adjacent records are taken as one piece.
-  let [at, bytes, messages, pieceStart] = [0, 0, 0, 0];
+  let at = 0;
+  let bytes = 0;
+  let messages = 0;
+  let pieceStart = 0;
   for (; record.read(records, view, at, records.length) > 0; at += record.size) {
     const count = countMessages(record);
     const isFull =

@@ -163,7 +163,8 @@ class TopicRetention implements TopicCleanup {
 
   #search(queue: ConsumeQueue): void {
     const { clock, expiry, storeTimeOf } = this.#parts;
-    const [former, oldestMs] = [this.#starts.get(queue), expiry.cutoffMs(this.keptMs)];
+    const former = this.#starts.get(queue);
+    const oldestMs = expiry.cutoffMs(this.keptMs);
     // Use the previous start as a hint, except after the retention time was extended.
     const isLikely = former !== undefined && oldestMs >= former.oldestMs - JUMP_MS;
     const offset = firstStoredAt(queue, oldestMs, storeTimeOf, isLikely ? former.offset : -1);

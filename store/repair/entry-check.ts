@@ -141,7 +141,8 @@ function findQueue({ topic, queueId }: Collected): ConsumeQueue | undefined {
 
 /** The offsets of the entries that describe their record wrongly, or do not point to it. */
 function findDifferences(queue: ConsumeQueue, records: readonly Expected[], logMin: number) {
-  const [changed, elsewhere]: [number[], number[]] = [[], []];
+  const changed: number[] = [];
+  const elsewhere: number[] = [];
   const run = new QueueEntries();
   const entriesMax = queue.topic.hasBatches ? 1 : RECORDS_PER_STEP;
   let first = 0;

@@ -139,7 +139,9 @@ export class LogPatrol {
 
   /** Moves past the intact records of `block`. Returns false if it must wait for a repair. */
   #check(block: Buffer): boolean {
-    const [record, view, from] = [this.#record, viewOf(block), this.#position];
+    const record = this.#record;
+    const view = viewOf(block);
+    const from = this.#position;
     const { fileBytes } = this.#parts.log.segments;
     let at = 0;
     let size = record.read(block, view, at, block.length);

@@ -299,14 +299,16 @@ export class LogRepair {
     const { log } = this.#parts;
     const fileEnd = log.segments.startFor(from) + log.segments.fileBytes;
     let copies: Buffer[] = [];
-    let [written, end] = [from, from];
+    let written = from;
+    let end = from;
     while (end < fileEnd && this.#isDamaged(end)) {
       const copy = await this.#fetch(end);
       if (copy === undefined) break;
       copies.push(copy);
       end += sizeAt(viewOf(copy), 0);
       if (end - written < RUN_BYTES || end === fileEnd) continue;
-      const [all, bytes] = [Buffer.concat(copies), end - (end % PAGE_BYTES) - written];
+      const all = Buffer.concat(copies);
+      const bytes = end - (end % PAGE_BYTES) - written;
       log.rewrite(all.subarray(0, bytes), written);
       copies = [all.subarray(bytes)];
       written += bytes;

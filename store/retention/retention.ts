@@ -263,7 +263,8 @@ export class Retention {
   #findExpiredEnd(): number {
     const { keepFrom, log } = this.#parts;
     const { starts } = log.segments;
-    let [low, high] = [0, starts.length - 1];
+    let low = 0;
+    let high = starts.length - 1;
     let neededFrom: number | undefined;
     // Check the first file first, because usually not even that file has expired.
     for (let next = 1; low < high; next = Math.ceil((low + high) / 2)) {

@@ -15,7 +15,7 @@ import { findMismatches } from './mismatches.ts';
 import { UNIT_BYTES, UnitView } from './queues/batch-unit.ts';
 import { searchQueue } from './queues/consume-queue.ts';
 import { ENTRY_BYTES, SIZE_AT } from './queues/queue-entries.ts';
-import { topicFolder } from './queues/topic-folder.ts';
+import { topicFolder } from './queues/queue-kinds.ts';
 import { findUnsupportedParts, TIERED_PART } from './recovery/unsupported-parts.ts';
 import type { StoreOptions } from './store-options.ts';
 

@@ -17,7 +17,6 @@ export * from './route.ts';
 export * from './settings.ts';
 export * from './shared-types.ts';
 export * from './site.ts';
-export * from './site-health.ts';
 export * from './site-setup.ts';
 export * from './slave-progress.ts';
 export * from './survey.ts';

@@ -14,10 +14,14 @@ import {
   type Settings,
 } from '../api/messages.ts';
 import type { Written } from '../api/protobuf.ts';
-import { CODE, StatusError, statusOf } from '../api/status.ts';
+import { CODE, quoted, StatusError, statusOf } from '../api/status.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { ProxyConfig } from '../config.ts';
-import { checkClientProperties } from './client-properties.ts';
+
+const PROPERTIES_MAX = 32;
+const PROPERTY_KEY = /^[a-zA-Z][\w.-]{0,63}$/;
+const PROPERTY_VALUE_LENGTH_MAX = 256;
+const PROPERTIES_BYTES_MAX = 4096;
 
 type RetryPolicy = Written<Settings['backoffPolicy']>;
 
@@ -186,4 +190,32 @@ function metricOf(config: ProxyConfig, { accessPoint }: Settings): Written<Setti
   const other = host.includes(':') ? ADDRESS_SCHEME.IPV6 : ADDRESS_SCHEME.DOMAIN_NAME;
   const scheme = /^[\d.]+$/.test(host) ? ADDRESS_SCHEME.IPV4 : other;
   return { on: true, endpoints: { scheme, addresses } };
+}
+
+/** The properties by which a gRPC client describes itself in its settings, and their limits. */
+function checkClientProperties(pairs: Settings['clientProperties']): void {
+  if (pairs.length > PROPERTIES_MAX) {
+    refuse(`there are ${pairs.length}, the limit is ${PROPERTIES_MAX}`);
+  }
+  let bytes = 0;
+  for (const { key, value } of pairs) {
+    if (!PROPERTY_KEY.test(key)) {
+      refuse(
+        `the key ${quoted(key)} must be a letter and up to 63 letters, digits, "_", "." or "-"`,
+      );
+    }
+    if (value.length > PROPERTY_VALUE_LENGTH_MAX) {
+      refuse(
+        `the value of ${key} has ${value.length} characters, the limit is ${PROPERTY_VALUE_LENGTH_MAX}`,
+      );
+    }
+    bytes += key.length + Buffer.byteLength(value);
+  }
+  if (bytes > PROPERTIES_BYTES_MAX) {
+    refuse(`they have ${bytes} bytes, the limit is ${PROPERTIES_BYTES_MAX}`);
+  }
+}
+
+function refuse(reason: string): never {
+  throw new StatusError('INVALID_CLIENT_PROPERTIES', `Cannot use the client properties: ${reason}`);
 }

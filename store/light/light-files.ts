@@ -8,10 +8,12 @@
 import { feedsLightQueues, LIGHT_JOURNAL_TOPIC, PropertyScan } from '../../protocol/mod.ts';
 import {
   type BackgroundDisk,
+  type Disk,
   DiskError,
   FatalError,
   makeDurableFolder,
   type Runtime,
+  readText,
 } from '../../runtime/mod.ts';
 import type { ColdFiles } from '../files/cold-files.ts';
 import { Segments, type SegmentsDeps } from '../files/segments.ts';
@@ -19,7 +21,6 @@ import { LogScan, logDamage } from '../log/log-scan.ts';
 import { LightCheckpoint, TABLE_FILE } from './light-checkpoint.ts';
 import { ENTRIES_FILE_BYTES, LightEntries } from './light-entries.ts';
 import type { LightFeed } from './light-feed.ts';
-import { LightGaps } from './light-gaps.ts';
 import type { LightQueue } from './light-queue.ts';
 import { LightState } from './light-state.ts';
 import { LightTable } from './light-table.ts';
@@ -352,5 +353,41 @@ export class LightFiles {
     throw new FatalError(
       `Expected entry ${entry} in ${this.#folder}/entries to be intact. The next start builds the light queues from the log again`,
     );
+  }
+}
+
+/**
+ * The damaged parts of the log that were skipped when the light queues were built. Other brokers may
+ * have these messages. The list is kept in a file, because the saved table does not show what is
+ * missing.
+ */
+class LightGaps {
+  /** The log offset at which each damaged part begins. */
+  readonly starts: Set<number>;
+  readonly #disk: Disk;
+  readonly #folder: string;
+  #saved: string;
+
+  constructor(disk: Disk, folder: string) {
+    this.#disk = disk;
+    this.#folder = folder;
+    this.#saved = readText(disk, `${folder}/gaps`);
+    this.starts = new Set(this.#saved.match(/\d{1,15}/g)?.map(Number));
+  }
+
+  /** Call it before the table is saved. Throws `DiskError`. */
+  save(): void {
+    const text = [...this.starts].join('\n');
+    if (text === this.#saved) return;
+    const file = this.#disk.open(`${this.#folder}/gaps`, 'create');
+    try {
+      file.write(Buffer.from(text), 0);
+      file.resize(text.length);
+      file.syncNow();
+    } finally {
+      file.close();
+    }
+    this.#disk.syncFolder(this.#folder);
+    this.#saved = text;
   }
 }

@@ -16,12 +16,11 @@ import { BatchQueue } from './batch-queue.ts';
 import type { ConsumeQueue, DamageListener, QueueIdentity } from './consume-queue.ts';
 import type { Extents } from './extents.ts';
 import { type FilesState, QueueFiles } from './queue-files.ts';
-import { findBatchTopics } from './queue-kinds.ts';
+import { findBatchTopics, topicFolder } from './queue-kinds.ts';
 import type { QueueMemory } from './queue-memory.ts';
 import type { QueueTable } from './queue-table.ts';
 import { SimpleQueue, type Unchecked } from './simple-queue.ts';
 import { StoredTopic } from './stored-topic.ts';
-import { topicFolder } from './topic-folder.ts';
 
 const QUEUE_NAME = /^\d{1,10}$/;
 

@@ -37,11 +37,11 @@ export const WAIT_MS = 7_200_000;
 interface Content {
   /** The first release that can store it. */
   readonly since: Release;
-  write(client: GroupClient): Promise<void>;
+  readonly write: (client: GroupClient) => Promise<void>;
   /** Throws if something is missing. */
-  check?(client: GroupClient): Promise<void>;
+  readonly check?: (client: GroupClient) => Promise<void>;
   /** The same, when `WAIT_MS` have passed. */
-  checkLater?(client: GroupClient): Promise<void>;
+  readonly checkLater?: (client: GroupClient) => Promise<void>;
 }
 
 const ORDERS = Array.from({ length: 250 }, (_, at) => `order ${at} `.padEnd(400, '.'));
@@ -148,8 +148,9 @@ const contents: Readonly<Record<string, Content>> = {
     since: 'd94bde4',
     async write(client) {
       await client.createTopic('prices', '+cleanup.policy=COMPACTION');
-      for (const key of ['tea', 'rice'])
+      for (const key of ['tea', 'rice']) {
         await send(client, 'prices', key, formatProperty('KEYS', key));
+      }
     },
     async check(client) {
       assert.deepEqual(await readAll(client, 'prices'), ['tea', 'rice']);

@@ -147,6 +147,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     if (offset <= this.#confirmOffset) return;
     this.#confirmOffset = offset;
     dispatch.advance(offset);
+    assert(dispatch.end <= log.writtenEnd, 'only written messages in queues');
     this.#writeBehind.onDispatched();
     this.parts.observers.watermark();
   }
@@ -276,6 +277,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
       dispatch.rollBack(log.writtenEnd);
       log.dropStaged();
       truncate(this.parts, this.#writeBehind, offset);
+      assert(dispatch.end <= offset, 'no message in queues after the cut');
       this.#confirmOffset = Math.min(this.#confirmOffset, offset);
       observers.lost(offset);
       observers.watermark();

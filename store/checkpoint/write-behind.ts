@@ -14,6 +14,7 @@
  */
 
 import {
+  assert,
   type BackgroundDisk,
   type Clock,
   DiskError,
@@ -349,6 +350,8 @@ export class WriteBehind {
   }
 
   #save(mark: CheckpointSnapshot): void {
+    assert(mark.logOffset <= this.#parts.log.flushedEnd, 'a checkpoint within the flushed log');
+    assert(mark.confirmOffset <= mark.logOffset, 'a confirm offset within the checkpoint');
     saveSnapshot(this.#parts, mark);
     this.#durable = mark.logOffset;
   }

@@ -152,21 +152,26 @@ export class CommitLog {
 
   /** Writes the newly appended records. After a `DiskError`, none of them counts as written. */
   write(): void {
+    const { fileBytes } = this.segments;
+    assert(this.#tail.current.end === this.#appendedEnd, 'a tail that ends with the log');
     for (const chunk of this.#tail.chunksFrom(this.#writtenEnd)) {
       const from = Math.max(0, this.#writtenEnd - chunk.start);
       const position = chunk.start + from;
-      if (position % this.segments.fileBytes === 0) this.#beginFile(chunk);
+      const inFile = position % fileBytes;
+      if (inFile === 0) this.#beginFile(chunk);
       if (!this.segments.has(position)) this.#addFile(position);
       else if (position >= this.#nextFile.start) this.#nextFile.finishNow();
       const { used } = chunk;
       const isStale = chunk.end < this.#staleEnd && this.#fitsMark(chunk.end);
       if (isStale) chunk.buffer.fill(0, used, used + MARK_BYTES);
       const bytes = chunk.buffer.subarray(from, isStale ? used + MARK_BYTES : used);
-      this.segments.fileAt(position).write(bytes, position % this.segments.fileBytes);
+      assert(inFile + bytes.length <= fileBytes, 'a write that stays in its file');
+      this.segments.fileAt(position).write(bytes, inFile);
       this.#unsynced.add(this.segments.startFor(position));
     }
     if (this.stagedBytes > 0) this.#filesEnd.note(this.#appendedEnd);
     this.#writtenEnd = this.#appendedEnd;
+    this.#assertWatermarks();
     this.#tail.unwrittenFrom = this.#writtenEnd;
     if (this.#writtenEnd >= this.#nextFileFrom) this.#makeNextFile();
   }
@@ -210,6 +215,7 @@ export class CommitLog {
     this.#tail.unwrittenFrom = offset;
     this.#flushedEnd = Math.min(this.#flushedEnd, offset);
     this.#syncingEnd = Math.min(this.#syncingEnd, offset);
+    this.#assertWatermarks();
     this.repairEnd(offset);
     if (!this.segments.has(offset)) return;
     // Zero the rest of the file. Otherwise, after a power failure, old data could make a torn record
@@ -407,6 +413,11 @@ export class CommitLog {
     return end % fileBytes !== 0 && (end % fileBytes) + MARK_BYTES <= fileBytes;
   }
 
+  #assertWatermarks(): void {
+    assert(this.#flushedEnd <= this.#writtenEnd, 'nothing flushed that is not written');
+    assert(this.#writtenEnd <= this.#appendedEnd, 'nothing written that is not appended');
+  }
+
   #cut(offset: number): void {
     this.#tail.cutTo(offset);
     this.#appendedEnd = offset;
@@ -424,6 +435,7 @@ export class CommitLog {
     if (start === undefined) {
       this.#syncing = [];
       this.#flushedEnd = Math.max(this.#flushedEnd, this.#syncingEnd);
+      this.#assertWatermarks();
       done();
       return;
     }

@@ -9,7 +9,7 @@
  */
 
 import { writeViewLong } from '../../protocol/mod.ts';
-import { DiskError, type FileWrite } from '../../runtime/mod.ts';
+import { assert, DiskError, type FileWrite } from '../../runtime/mod.ts';
 import { type QueueOffset, queueOffset } from '../log/offsets.ts';
 import { ConsumeQueue, type DamageListener, type QueueIdentity } from './consume-queue.ts';
 import { ENTRY_BYTES, FILLER_SIZE, QueueEntries, SIZE_AT, TAGS_AT } from './queue-entries.ts';
@@ -135,6 +135,7 @@ export class SimpleQueue extends ConsumeQueue implements WrittenQueue {
     const end = this.#writing;
     this.#writing = -1;
     if (!isWritten || end < 0) return;
+    assert(this.#written <= end, 'writes of a queue that end in order');
     this.#files.noteWrites(this.#written, end);
     this.#written = end;
     this.#onWritten();
@@ -353,6 +354,7 @@ export class SimpleQueue extends ConsumeQueue implements WrittenQueue {
     }
     if (this.#isRingFull && memory.isFull) this.#tryWriteSoon();
     if (this.#isRingFull) this.#moveTo(memory.extend(this.#ring));
+    assert(this.#max - this.#written < this.#ringEntries, 'room for an entry in the ring');
     this.#roomEnd = Math.max(this.#writeEnd, this.#max + 1);
   }
 
@@ -367,6 +369,7 @@ export class SimpleQueue extends ConsumeQueue implements WrittenQueue {
 
   /** Returns from an extra ring to the regular ring if possible, and schedules `#makeRoom`. */
   #onWritten(): void {
+    assert(this.#written <= this.#max, 'no written entry after the end of its queue');
     const { own } = this.#ring;
     const fits = own !== undefined && (this.#max - this.#written) * ENTRY_BYTES < own.bytes;
     if (fits) this.#moveTo(own);

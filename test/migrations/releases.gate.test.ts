@@ -47,12 +47,14 @@ describe.each(RELEASES)('release %s', (release) => {
 
     const client = new GroupClient(simulation.host('client').boot(), () => ['broker:10911']);
     for (const { check } of contentsOf(release)) {
-      if (check) await simulation.settle(check(client));
+      if (check === undefined) continue;
+      await expect(simulation.settle(check(client))).resolves.toBeUndefined();
     }
     for (const host of hosts) host.pause(WAIT_MS);
     await simulation.run(WAIT_MS + START_MS);
     for (const { checkLater } of contentsOf(release)) {
-      if (checkLater) await simulation.settle(checkLater(client), 120_000);
+      if (checkLater === undefined) continue;
+      await expect(simulation.settle(checkLater(client), 120_000)).resolves.toBeUndefined();
     }
   });
 });

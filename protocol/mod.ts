@@ -153,6 +153,7 @@ export {
 } from './messages/sys-flag.ts';
 export { parseTagExpression, splitTagExpression } from './messages/tag-expression.ts';
 export * from './messages/topic-names.ts';
+export * from './messages/waiting.ts';
 export { PRIORITY_MAX, priorityOf } from './properties/priority.ts';
 export {
   formatProperties,

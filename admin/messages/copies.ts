@@ -3,11 +3,10 @@ import { hash } from 'node:crypto';
 import { type ReceivedMessage, RemoteRefusal } from '../../client/mod.ts';
 import {
   formatProperties,
-  HALF_TOPIC,
+  HOLDING_TOPICS,
   PROPERTY,
   SCHEDULE_TOPIC,
   TIMER_TOPIC,
-  TRANSACTION_EXPIRED_TOPIC,
 } from '../../protocol/mod.ts';
 import { AdminError } from '../admin-error.ts';
 import type { Gap } from '../brokers/answering-masters.ts';
@@ -20,13 +19,6 @@ import { byStoreTime } from './list.ts';
 const ANSWER_MAX = { messages: 32, bytes: 8 * 2 ** 20 };
 /** The default `maxMessageSize`, plus room for the other parts of a record. */
 const RECORD_BYTES_MAX = 4 * 2 ** 20 + 2 ** 16;
-/** The topics in which a broker keeps a message before it reaches its own topic. */
-export const HOLDING_TOPICS = new Set([
-  HALF_TOPIC,
-  SCHEDULE_TOPIC,
-  TIMER_TOPIC,
-  TRANSACTION_EXPIRED_TOPIC,
-]);
 
 type Sought = Pick<ReceivedMessage, 'messageId'>;
 
@@ -64,7 +56,7 @@ export function requireMasterOf(
 
 /** The topic that a copy is in, or that it will be delivered to. */
 export function targetOf({ properties, topic }: ReceivedMessage): string {
-  return HOLDING_TOPICS.has(topic) ? (properties.get(PROPERTY.REAL_TOPIC) ?? topic) : topic;
+  return HOLDING_TOPICS.includes(topic) ? (properties.get(PROPERTY.REAL_TOPIC) ?? topic) : topic;
 }
 
 export async function searchCopies(

@@ -9,6 +9,7 @@ import { type ReceivedMessage, RemoteRefusal } from '../../client/mod.ts';
 import {
   deadLetterTopic,
   HALF_TOPIC,
+  HOLDING_TOPICS,
   isDeadLetterTopic,
   isDerivedTopic,
   isRetryTopic,
@@ -28,7 +29,6 @@ import { groupsOfMessage } from '../groups/topic-groups.ts';
 import { readUndecided } from '../transactions/half-messages.ts';
 import {
   type Copies,
-  HOLDING_TOPICS,
   lookUpCluster,
   readWaitingCopies,
   requireMasterOf,
@@ -93,7 +93,7 @@ export async function readMessageLife(
   const found = [
     ...halves,
     ...waiting.all,
-    ...(HOLDING_TOPICS.has(message.topic) ? [message] : []),
+    ...(HOLDING_TOPICS.includes(message.topic) ? [message] : []),
   ];
   const held = found.filter((copy) => targetOf(copy) === topic && !isRetryTopic(topic));
   const isRecalled = held.some(({ properties }) =>

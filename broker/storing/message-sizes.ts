@@ -6,13 +6,7 @@
  * delayed message is counted again when it arrives in its own topic.
  */
 import { HistogramSeries } from '../../metrics/mod.ts';
-import {
-  HALF_TOPIC,
-  isDerivedTopic,
-  isSystemTopic,
-  SCHEDULE_TOPIC,
-  TIMER_TOPIC,
-} from '../../protocol/mod.ts';
+import { findAwaited, isDerivedTopic, isSystemTopic } from '../../protocol/mod.ts';
 import type { BrokerMeter } from '../metrics.ts';
 import type { Arrival } from './send-counts.ts';
 
@@ -26,10 +20,6 @@ const types: Readonly<Record<Arrival, string>> = {
   sharded: 'fifo',
   delayed: 'delay',
 };
-const typesOfWaiting: ReadonlyMap<string, string> = new Map([
-  [SCHEDULE_TOPIC, 'delay'],
-  [TIMER_TOPIC, 'delay'],
-]);
 
 export function sizesOf(
   metrics: Sizes,
@@ -47,10 +37,11 @@ export function forgetSizes(metrics: Sizes, topic: string): void {
 }
 
 function labelsOf(topic: string, arrival: Arrival) {
-  const type = (arrival === 'plain' && typesOfWaiting.get(topic)) || types[arrival];
+  const awaited = findAwaited(topic);
+  const type = (arrival === 'plain' && awaited) || types[arrival];
   return {
     topic,
-    message_type: topic === HALF_TOPIC ? 'transaction' : type,
+    message_type: awaited === 'transaction' ? awaited : type,
     is_system: String(isSystemTopic(topic)),
   };
 }

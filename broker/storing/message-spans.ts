@@ -9,7 +9,7 @@ import {
   BatchCursor,
   type DecodedRecord,
   Failure,
-  HALF_TOPIC,
+  findAwaited,
   hasRoomForRecord,
   isDeadLetterTopic,
   isDerivedTopic,
@@ -22,8 +22,6 @@ import {
   readInt,
   readLong,
   responseCodeName,
-  SCHEDULE_TOPIC,
-  TIMER_TOPIC,
 } from '../../protocol/mod.ts';
 import type { Address, Clock } from '../../runtime/mod.ts';
 import type { Append, Appended, QueueRead } from '../../store/mod.ts';
@@ -32,13 +30,6 @@ import { type TracedRecord, TracedRecords } from './traced-records.ts';
 
 const OPEN_MAX = 32_768;
 const ID_LENGTH_MAX = 128;
-
-/** The topics in which messages wait, and what they wait for. */
-const HELD_FOR: ReadonlyMap<string, string> = new Map([
-  [SCHEDULE_TOPIC, 'delay'],
-  [TIMER_TOPIC, 'delay'],
-  [HALF_TOPIC, 'transaction'],
-]);
 
 interface OpenSpan extends Omit<Span, 'endMs'> {
   readonly logOffset: number;
@@ -242,7 +233,7 @@ export class MessageSpans {
   #note(context: TracedRecord['context'], input: Append, output: Appended, index: number): void {
     const properties = this.#properties;
     const storedIn = input.topic?.name ?? '';
-    const heldFor = HELD_FOR.get(storedIn);
+    const heldFor = findAwaited(storedIn);
     const id = properties.get(PROPERTY.UNIQUE_KEY);
     const message: TracedRecord = {
       context,

@@ -17,7 +17,7 @@ import {
   RemoteRefusal,
   type SearchPosition,
 } from '../../client/mod.ts';
-import { HALF_TOPIC, responseCodes, SCHEDULE_TOPIC, TIMER_TOPIC } from '../../protocol/mod.ts';
+import { responseCodes, WAITING_TOPICS } from '../../protocol/mod.ts';
 import type { messageHits } from '../api/answers/messages.ts';
 import { ApiError } from '../api/api-error.ts';
 import { type LiveMasters, liveMasters } from '../state/masters.ts';
@@ -25,7 +25,6 @@ import { type MessageSummary, summaryOf } from './message-lists.ts';
 import type { Call } from './route.ts';
 
 const OFFSET_ID = /^(?:[\da-f]{32}|[\da-f]{56})$/i;
-const WAITING_TOPICS = [TIMER_TOPIC, SCHEDULE_TOPIC, HALF_TOPIC];
 const LIKELY = 16;
 const TOPICS_AT_ONCE = 8;
 const BUDGET_MS = 700;

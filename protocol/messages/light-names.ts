@@ -6,7 +6,8 @@
  *     %LMQ%$PARENT$NAME   the queue of a lite topic
  */
 import { Failure } from '../failures/failures.ts';
-import { HALF_TOPIC, isDerivedTopic, requireGroupName, SCHEDULE_TOPIC } from './topic-names.ts';
+import { isDerivedTopic, requireGroupName } from './topic-names.ts';
+import { WAITING_TOPICS } from './waiting.ts';
 
 const LIGHT_PREFIX = '%LMQ%';
 const LITE_PREFIX = `${LIGHT_PREFIX}$`;
@@ -39,7 +40,7 @@ export function splitLiteQueue(name: string): [parent: string, liteTopic: string
 
 /** Whether the topic's messages enter light queues. Waiting ones, retries and dead letters do not. */
 export function feedsLightQueues(topic: string): boolean {
-  const isWaiting = topic === SCHEDULE_TOPIC || topic === HALF_TOPIC;
+  const isWaiting = WAITING_TOPICS.includes(topic);
   return !isWaiting && !isDerivedTopic(topic) && !topic.startsWith('rmq_sys_');
 }
 

@@ -3,6 +3,7 @@
  * the code that adds or removes a message need not report the change.
  */
 import type { TenantLimit } from '../../../protocol/bodies/mod.ts';
+import { WAITING_TOPICS } from '../../../protocol/mod.ts';
 import { continueSoon, DiskError, type Runtime, type Timer } from '../../../runtime/mod.ts';
 import { type ConsumeQueue, StoreError } from '../../../store/mod.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
@@ -11,12 +12,7 @@ import { type Counting, ITEMS_A_TURN } from './counting.ts';
 import type { DiskShares } from './disk-shares.ts';
 import { LogBytes, type LogBytesParts } from './log-bytes.ts';
 import { bytesOf, type Sums } from './payers.ts';
-import {
-  WAITING_TOPICS,
-  type Waiting,
-  WaitingMessages,
-  type WaitingParts,
-} from './waiting-messages.ts';
+import { type Waiting, WaitingMessages, type WaitingParts } from './waiting-messages.ts';
 
 /** The pause between counts. The byte count reads only new records, so its pause is capped. */
 const PAUSE = { minMs: 1000, msPerItem: 0.01, ofBytesMsMax: 2000 };

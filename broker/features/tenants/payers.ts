@@ -1,19 +1,16 @@
 /** Decides which tenants are charged for a record of the log. Only the record itself is used. */
 import {
+  HOLDING_TOPICS,
   isJournalTopic,
   PROPERTY,
   PropertyList,
   reviveTopic,
-  TRANSACTION_EXPIRED_TOPIC,
 } from '../../../protocol/mod.ts';
 import type { ScannedRecord } from '../../../store/mod.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
 import type { Accounts } from './accounts.ts';
 import { divideRecord } from './journal-payers.ts';
-import { copyBytesOf, WAITING_TOPICS } from './waiting-messages.ts';
-
-/** Only in these topics can `REAL_TOPIC` be trusted. In other topics, a client can forge it. */
-const FOR_OTHER_TOPICS = new Set([...WAITING_TOPICS, TRANSACTION_EXPIRED_TOPIC]);
+import { copyBytesOf } from './waiting-messages.ts';
 
 /** Estimates: the entries of a message in its queue and in the index, and the files of a new queue. */
 const ENTRY_BYTES = { message: 40, queue: 8192 };
@@ -55,7 +52,7 @@ export class Payers {
     const properties = this.#properties.read(buffer, propertiesStart, ownPropertiesEnd);
     let owner = topic ? accounts.findOfTopic(topic) : accounts.findOwner(name);
     let payer = accounts.findSender(name, properties) ?? owner;
-    if (FOR_OTHER_TOPICS.has(name)) {
+    if (HOLDING_TOPICS.includes(name)) {
       owner = accounts.findOfWaiting(properties);
       payer = accounts.findPayerOfWaiting(properties);
     }
@@ -73,7 +70,7 @@ export class Payers {
   }
 
   #isReviveNote(topic: string): boolean {
-    const real = FOR_OTHER_TOPICS.has(topic) ? this.#properties.get(PROPERTY.REAL_TOPIC) : topic;
+    const real = HOLDING_TOPICS.includes(topic) ? this.#properties.get(PROPERTY.REAL_TOPIC) : topic;
     return real === this.#reviveTopic;
   }
 

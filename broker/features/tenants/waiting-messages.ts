@@ -11,6 +11,7 @@ import {
   type PropertyLookup,
   SCHEDULE_TOPIC,
   TIMER_TOPIC,
+  WAITING_TOPICS,
 } from '../../../protocol/mod.ts';
 import type { Runtime } from '../../../runtime/mod.ts';
 import {
@@ -28,7 +29,6 @@ import type { Account, Accounts } from './accounts.ts';
 import { type Counting, ITEMS_A_TURN } from './counting.ts';
 import { freesTimer } from './recalls.ts';
 
-export const WAITING_TOPICS = [SCHEDULE_TOPIC, TIMER_TOPIC, HALF_TOPIC];
 const HOUR_MS = 3_600_000;
 /** Properties that hold lists. Each item after the first adds an index or light queue entry. */
 const LISTS = [

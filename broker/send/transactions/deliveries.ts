@@ -3,12 +3,11 @@
  * finds the message that a commit has stored. Without an index, no commit can be proven.
  */
 import {
+  DELAY_TOPICS,
   type DecodedRecord,
   PROPERTY,
   PropertyList,
-  SCHEDULE_TOPIC,
   SYS_FLAG,
-  TIMER_TOPIC,
 } from '../../../protocol/mod.ts';
 import type { MessageStore, QueueStore } from '../../../store/mod.ts';
 import { findMessage } from '../../storing/store-message.ts';
@@ -53,7 +52,7 @@ function* listEqualCommits(
   const key = keyOf(properties, half);
   const owner = properties.get(PROPERTY.OWNER) ?? '';
   // A committed message with a delay waits in a topic of the broker.
-  for (const topic of [topicOf(properties), TIMER_TOPIC, SCHEDULE_TOPIC]) {
+  for (const topic of [topicOf(properties), ...DELAY_TOPICS]) {
     if (!store.topicNames.has(topic)) continue;
     const hash = store.keys.hashOf(store.topic(topic), id, 0, id.length);
     for (const logOffset of store.keys.findNewest(hash, 0, HITS_MAX)) {

@@ -3,9 +3,8 @@ import {
   type brokerRequests,
   type DecodedRecord,
   Failure,
-  HALF_TOPIC,
   parseOffsetMessageId,
-  TRANSACTION_EXPIRED_TOPIC,
+  UNDECIDED_TOPICS,
 } from '../../../protocol/mod.ts';
 import type { Handlers } from '../../../remoting/mod.ts';
 import type { RecordStore } from '../../../store/mod.ts';
@@ -41,7 +40,7 @@ export function resumeHandlers(
 
 function requireHalf(store: RecordStore, msgId: string): DecodedRecord {
   const message = findNamedMessage(store, parseOffsetMessageId(msgId).logOffset);
-  if (message?.topic === TRANSACTION_EXPIRED_TOPIC || message?.topic === HALF_TOPIC) return message;
+  if (message !== undefined && UNDECIDED_TOPICS.includes(message.topic)) return message;
   throw new Failure('InternalError', `${refused(msgId)}: it is no message of a transaction`);
 }
 

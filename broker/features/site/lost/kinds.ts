@@ -3,6 +3,7 @@ import {
   BENCHMARK_TOPIC,
   type DecodedRecord,
   HALF_TOPIC,
+  HOLDING_TOPICS,
   isDerivedTopic,
   isSystemTopic,
   PROPERTY,
@@ -15,9 +16,6 @@ import {
   TRANSACTION_EXPIRED_TOPIC,
 } from '../../../../protocol/mod.ts';
 import { findRealQueue } from '../../../storing/real-queue.ts';
-
-/** A message in one of these topics has its real topic and queue in its properties. */
-export const WAITING_TOPICS = [TIMER_TOPIC, SCHEDULE_TOPIC, HALF_TOPIC, TRANSACTION_EXPIRED_TOPIC];
 
 /** System topics with clients' messages. The others hold broker state, such as POP checkpoints. */
 const OF_CLIENTS = [BENCHMARK_TOPIC, TRACE_TOPIC];
@@ -73,7 +71,7 @@ const NAMES = Object.keys(KINDS) as LostRecord['kind'][];
 
 export function classify(record: DecodedRecord): LostRecord {
   const properties = parseProperties(record.properties);
-  const real = WAITING_TOPICS.includes(record.topic) ? findRealQueue(properties) : undefined;
+  const real = HOLDING_TOPICS.includes(record.topic) ? findRealQueue(properties) : undefined;
   const { name: topic = record.topic, queueId = record.queueId } = real ?? {};
   const facts = { record, properties, topic, queueId };
   return { ...facts, kind: NAMES.find((name) => KINDS[name].fits(facts)) ?? 'ordinary' };

@@ -5,13 +5,16 @@ import {
   type ResendResult,
 } from '../../../../protocol/bodies/mod.ts';
 import {
+  DELAY_TOPICS,
   decodeRecords,
   Failure,
   HALF_TOPIC,
+  HOLDING_TOPICS,
   messagesIn,
   PROPERTY,
   PropertyList,
   TRANSACTION_EXPIRED_TOPIC,
+  UNDECIDED_TOPICS,
   WHOLE_BATCH,
 } from '../../../../protocol/mod.ts';
 import type { AppendStatus } from '../../../../store/mod.ts';
@@ -28,19 +31,10 @@ import { copyOf, findMessage, storeMessage } from '../../../storing/store-messag
 import { newestPart } from '../../../tables/topics/logical-queue.ts';
 import type { Topic } from '../../../tables/topics/topic.ts';
 import type { Topics } from '../../../tables/topics/topics.ts';
-import {
-  classify,
-  hasCopies,
-  isCommitted,
-  KINDS,
-  type LostRecord,
-  WAITING_TOPICS,
-} from './kinds.ts';
+import { classify, hasCopies, isCommitted, KINDS, type LostRecord } from './kinds.ts';
 import { idOf, KnownMessages, originOf } from './known-messages.ts';
 
 const TEMPORARY: readonly AppendStatus[] = ['busy', 'fenced', 'notWritable'];
-/** The topics of transactional messages that are not committed yet. */
-const UNDECIDED = [HALF_TOPIC, TRANSACTION_EXPIRED_TOPIC];
 /** Properties that are removed before a resend, because the store sets them. */
 const PLACES = [PROPERTY.INNER_NUM, PROPERTY.INNER_BASE, PROPERTY.INNER_MULTI_QUEUE_OFFSET];
 
@@ -69,7 +63,7 @@ export async function storeLost(parts: ResendParts, records: Buffer): Promise<Re
   for (const lost of Array.from(decodeRecords(records), classify)) {
     if (KINDS[lost.kind].pass === 'none') continue;
     const outcome = resend(parts, known, lost);
-    if (outcome === 'sent' && !UNDECIDED.includes(lost.record.topic)) known.noteSent(lost);
+    if (outcome === 'sent' && !UNDECIDED_TOPICS.includes(lost.record.topic)) known.noteSent(lost);
     counts.set(outcome, (counts.get(outcome) ?? 0) + messagesIn(lost.record).length);
     const { stays, text } = RESEND_OUTCOMES[outcome];
     if (stays) problems.set(lost.topic, text);
@@ -81,7 +75,7 @@ export async function storeLost(parts: ResendParts, records: Buffer): Promise<Re
 }
 
 function resend(parts: ResendParts, known: KnownMessages, lost: LostRecord): ResendOutcome {
-  const waiting = WAITING_TOPICS.filter((name) => !isCommitted(lost) || !UNDECIDED.includes(name));
+  const waiting = isCommitted(lost) ? DELAY_TOPICS : HOLDING_TOPICS;
   const places = hasCopies(lost) ? [lost.topic, ...waiting] : [lost.topic];
   if (places.some((name) => known.find(lost, name) !== undefined)) return 'present';
   if (lost.kind === 'timed' && known.isRecalled(lost)) return 'recalled';

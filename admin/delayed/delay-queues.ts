@@ -6,14 +6,15 @@
 import type { QueueStatus, ReceivedMessage } from '../../client/mod.ts';
 import {
   PROPERTY,
+  parseDelayMs,
   readRecallKey,
   recallKey,
   SCHEDULE_TOPIC,
+  splitDelayLevels,
   TIMER_TOPIC,
 } from '../../protocol/mod.ts';
 import type { BrokerProcess } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
-import { delayLevelsOf, delayMs } from './delay-levels.ts';
 
 export interface DelayedQuery {
   /** Maximum number of messages to return. */
@@ -74,7 +75,7 @@ export async function readDelayQueues(scan: Scan): Promise<DelayQueue[]> {
     direct.findTopicStatus(address, SCHEDULE_TOPIC),
     direct.findTopicStatus(address, TIMER_TOPIC),
   ]);
-  const delays = delayLevelsOf(settings);
+  const delays = splitDelayLevels(settings.get('messageDelayLevel'));
   const queues = await Promise.all([
     ...levels.map((queue) => {
       const level = queue.queueId + 1;
@@ -103,7 +104,11 @@ async function readLevel(
     from + (isFiltered ? (query.levelReadsMax ?? Infinity) : query.count),
   );
   for await (const stored of connection.inspector.messages(master.address, queue, { from, to })) {
-    const message = delayedMessage(stored, level, stored.storeTimestamp + delayMs(level.delay));
+    const message = delayedMessage(
+      stored,
+      level,
+      stored.storeTimestamp + parseDelayMs(level.delay),
+    );
     if (!matches(message, query)) continue;
     first.push(message);
     if (first.length === query.count) break;

@@ -1,8 +1,9 @@
 /** How often, and after which delays, a group retries a message that it failed to consume. */
+
+import { parseDelayMs, splitDelayLevels } from '../../protocol/mod.ts';
 import { lookUpMasters } from '../brokers/masters.ts';
 import type { ClusterSelection } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
-import { delayLevelsOf, delayMs } from '../delayed/delay-levels.ts';
 import { type GroupOnMaster, requireGroup } from './configs.ts';
 
 /** The delay level of the first retry; each further retry has the next level. */
@@ -40,11 +41,13 @@ async function readSchedule(
 ): Promise<RetrySchedule[]> {
   if (config === undefined) return [];
   const { groupName: group, retryMaxTimes: retries, retryQueueNums: retryQueues } = config;
-  const levels = delayLevelsOf(await admin.brokerConfig(master.address));
+  const settings = await admin.brokerConfig(master.address);
+  const levels = splitDelayLevels(settings.get('messageDelayLevel'));
   const effectiveRetries = retryQueues > 0 ? retries : 0;
   const waits = waitsOf(levels, effectiveRetries);
-  const repeatsMs = Math.max(0, effectiveRetries - waits.length) * delayMs(levels.at(-1) ?? '');
-  const totalMs = waits.reduce((sum, wait) => sum + delayMs(wait), repeatsMs);
+  const repeatsMs =
+    Math.max(0, effectiveRetries - waits.length) * parseDelayMs(levels.at(-1) ?? '');
+  const totalMs = waits.reduce((sum, wait) => sum + parseDelayMs(wait), repeatsMs);
   const order = config.consumeMessageOrderly;
   return [{ group, brokerName: master.brokerName, retries, retryQueues, order, waits, totalMs }];
 }

@@ -1,12 +1,12 @@
 /** Delay levels. A message requests a level by number, and `messageDelayLevel` defines its delay. */
-import { Failure, PROPERTY, type PropertyLookup, rememberingLast } from '../../protocol/mod.ts';
-
-const UNITS_MS: Readonly<Record<string, number>> = {
-  s: 1000,
-  m: 60_000,
-  h: 3_600_000,
-  d: 86_400_000,
-};
+import {
+  Failure,
+  PROPERTY,
+  type PropertyLookup,
+  parseDelayMs,
+  rememberingLast,
+  splitDelayLevels,
+} from '../../protocol/mod.ts';
 
 /** The milliseconds of each level, from level 1 on. The result follows changes of the option. */
 export function delayLevelsOf(config: {
@@ -17,7 +17,7 @@ export function delayLevelsOf(config: {
   return () => {
     if (text !== config.messageDelayLevel) {
       text = config.messageDelayLevel;
-      delaysMs = parseDelayLevels(text);
+      delaysMs = splitDelayLevels(text).map(parseDelayMs);
     }
     return delaysMs;
   };
@@ -34,12 +34,6 @@ export function dueTimeOf(entryMs: number, storeMs: number, delayMs: number): nu
   const isDelay = Number.isSafeInteger(entryMs) && entryMs >= storeMs && difference % 1000 === 0;
   while (difference > 0 && difference % 256 === 0) difference /= 256;
   return isDelay && difference > 255 ? entryMs : recordMs;
-}
-
-function parseDelayLevels(text: string): number[] {
-  return text.split(' ').map((delay) => {
-    return Number(delay.slice(0, -1)) * (UNITS_MS[delay.slice(-1)] ?? Number.NaN);
-  });
 }
 
 const parseLevel = rememberingLast((text: string) =>

@@ -25,7 +25,6 @@ import {
 import { dueTimeOf } from '../../storing/delay-levels.ts';
 import type { Intake } from '../../storing/intake.ts';
 import { MessageReader } from '../../storing/message-reader.ts';
-import { findRealQueue } from '../../storing/real-queue.ts';
 import type { SendCounts } from '../../storing/send-counts.ts';
 import {
   COPIES_PER_TURN,
@@ -33,6 +32,7 @@ import {
   copyOf,
   storeMessage,
 } from '../../storing/store-message.ts';
+import { findRealQueue } from '../../storing/waiting.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
 import type { DelayProgress } from './delay-progress.ts';
 import { type DelayTopic, type Destination, firstWaiting } from './delay-topic.ts';

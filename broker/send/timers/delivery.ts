@@ -18,8 +18,8 @@ import {
 } from '../../../store/mod.ts';
 import type { Intake } from '../../storing/intake.ts';
 import { MessageReader } from '../../storing/message-reader.ts';
-import { findRealQueue } from '../../storing/real-queue.ts';
 import { copiesOfTurn, copyOf, storeMessage } from '../../storing/store-message.ts';
+import { findRealQueue } from '../../storing/waiting.ts';
 import type { Topic } from '../../tables/topics/topic.ts';
 import { newTopic } from '../../tables/topics/topic-config.ts';
 import type { Topics } from '../../tables/topics/topics.ts';

@@ -15,7 +15,7 @@ import {
   TRACE_TOPIC,
   TRANSACTION_EXPIRED_TOPIC,
 } from '../../../../protocol/mod.ts';
-import { findRealQueue } from '../../../storing/real-queue.ts';
+import { findRealQueue } from '../../../storing/waiting.ts';
 
 /** System topics with clients' messages. The others hold broker state, such as POP checkpoints. */
 const OF_CLIENTS = [BENCHMARK_TOPIC, TRACE_TOPIC];

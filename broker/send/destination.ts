@@ -12,9 +12,10 @@ import {
   TIME_PROPERTIES,
 } from '../../protocol/mod.ts';
 import { delayLevelOf } from '../storing/delay-levels.ts';
+import type { Destination, Target } from '../storing/waiting.ts';
 import type { Topic } from '../tables/topics/topic.ts';
 import type { Topics } from '../tables/topics/topics.ts';
-import type { DelayTopic, Destination, Target } from './delays/delay-topic.ts';
+import type { DelayTopic } from './delays/delay-topic.ts';
 import { type RoutingParts, routeToLightQueues } from './light-routing.ts';
 import { routeByPriority } from './priority.ts';
 import { requireNoBatch, STRIPPED } from './reserved-properties.ts';

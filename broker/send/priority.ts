@@ -3,7 +3,7 @@
  * high, the message goes to the last queue. `broker/consume/pop/selection.ts` reads the queues by priority.
  */
 import { DELAY_PROPERTIES, PROPERTY, type PropertyList, priorityOf } from '../../protocol/mod.ts';
-import type { Target } from './delays/delay-topic.ts';
+import type { Target } from '../storing/waiting.ts';
 
 /** A message has only one type. These properties take precedence over a priority. */
 const OTHER_TYPES = [...DELAY_PROPERTIES, PROPERTY.SHARDING_KEY];

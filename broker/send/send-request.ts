@@ -12,10 +12,10 @@ import type { Random } from '../../runtime/mod.ts';
 import type { BrokerMeter } from '../metrics.ts';
 import type { BrokerRole } from '../storing/role.ts';
 import { fillAppend } from '../storing/store-message.ts';
+import type { Destination } from '../storing/waiting.ts';
 import type { SavedTables } from '../tables/files/metadata.ts';
 import type { QueueLocks } from '../tables/groups/queue-locks.ts';
 import type { SubscriptionGroups } from '../tables/groups/subscription-groups.ts';
-import type { Destination } from './delays/delay-topic.ts';
 import { offerUniqueKey, type SendParts } from './fast-send.ts';
 
 export type SendName = 'SEND_MESSAGE' | 'SEND_MESSAGE_V2' | 'SEND_BATCH_MESSAGE';

@@ -5,6 +5,7 @@
 import type { TopicQueueMappingDetail } from '../../protocol/bodies/mod.ts';
 import type { Random } from '../../runtime/mod.ts';
 import { type QueueOffset, queueOffset } from '../../store/mod.ts';
+import type { Target } from '../storing/waiting.ts';
 import {
   hasOffsets,
   logicalOffset,
@@ -14,7 +15,6 @@ import {
   shownMapping,
 } from '../tables/topics/logical-queue.ts';
 import type { Topic } from '../tables/topics/topic.ts';
-import type { Target } from './delays/delay-topic.ts';
 
 export interface SendTarget extends Target {
   readonly reportedQueueId: number;

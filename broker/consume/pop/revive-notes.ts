@@ -3,12 +3,12 @@
  * arrive in the revive topic when the popped messages are about to be visible again.
  */
 import type { ReviveNote } from '../../../protocol/bodies/mod.ts';
-import { formatProperties, PROPERTY, reviveTopic } from '../../../protocol/mod.ts';
-import { timerTopic } from '../../send/timers/delivery.ts';
+import { formatProperties, PROPERTY, reviveTopic, TIMER_TOPIC } from '../../../protocol/mod.ts';
 import { setRollTime } from '../../send/timers/rolling.ts';
 import { outOf } from '../../send/timers/timed-message.ts';
 import { ownRecord } from '../../storing/journal/own-records.ts';
 import { storeMessage } from '../../storing/store-message.ts';
+import { ownTopic } from '../../storing/waiting.ts';
 import { offsetsIn } from './message-bits.ts';
 import type { PopParts } from './parts.ts';
 import { type Checkpoint, visibleMsOf } from './state.ts';
@@ -42,7 +42,7 @@ export function storeNote(parts: PopParts, checkpoint: Checkpoint): boolean {
   setRollTime(properties, config, clock.wallMs());
   const note = ownRecord(
     parts,
-    timerTopic(topics),
+    ownTopic(topics, TIMER_TOPIC),
     Buffer.from(JSON.stringify(body)),
     Buffer.from(formatProperties(properties)),
   );

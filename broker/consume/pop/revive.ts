@@ -27,6 +27,7 @@ import {
   copyOf,
   storeMessage,
 } from '../../storing/store-message.ts';
+import { isTemporary, type Target } from '../../storing/waiting.ts';
 import type { Topic } from '../../tables/topics/topic.ts';
 import { newTopic } from '../../tables/topics/topic-config.ts';
 import type { PopParts } from './parts.ts';
@@ -39,8 +40,6 @@ import {
   visibleMsOf,
 } from './state.ts';
 
-/** The statuses after which the same message can be stored later. */
-const TEMPORARY: readonly AppendStatus[] = ['busy', 'fenced', 'notWritable'];
 /** How often a postponed retry checks whether its tenant's share of the disk has room. */
 const ROOM_MS = 5000;
 /** How often a returned checkpoint tries to get room for its copies. */
@@ -222,7 +221,7 @@ export class Revive {
     // Give the group an offset in the retry topic, so that the copy counts as its lag.
     positionsIn(this.#parts, this.#state, { topic: retries, group, startsAtEnd: false });
     const status = record && this.#store(record, target, checkpoint);
-    if (status !== undefined && TEMPORARY.includes(status)) return false;
+    if (status !== undefined && isTemporary(status)) return false;
     if (status === 'stored') {
       intake.spans?.copied({ group });
       diskLimits.countRetry(group, intake.output.logEnd - intake.output.logOffset);
@@ -279,7 +278,7 @@ export class Revive {
 
   #store(
     record: RecordView,
-    target: { readonly topic: Topic; readonly queueId: number },
+    target: Target,
     { isSuspended, popMs, queue }: Checkpoint,
   ): AppendStatus {
     const { intake } = this.#parts;
@@ -294,7 +293,7 @@ export class Revive {
       purpose: 'retry' as const,
     };
     const status = storeMessage(intake, copy);
-    if (status === 'stored' || TEMPORARY.includes(status)) return status;
+    if (status === 'stored' || isTemporary(status)) return status;
     // Try again without the added property, which is only informative and may not have fit.
     properties.delete(PROPERTY.FIRST_POP_TIME);
     return storeMessage(intake, { ...copy, properties: properties.bytes() });

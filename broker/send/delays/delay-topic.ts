@@ -3,23 +3,18 @@
  * message of a queue is always the next one due. A waiting message has its real topic and queue in its
  * properties, and is otherwise unchanged.
  */
-import { Failure, PROPERTY, type PropertyList, SCHEDULE_TOPIC } from '../../../protocol/mod.ts';
-import { type ConsumeQueue, type LogStore, TOPIC_BYTES_MAX } from '../../../store/mod.ts';
+import { PROPERTY, type PropertyList, SCHEDULE_TOPIC } from '../../../protocol/mod.ts';
+import type { ConsumeQueue, LogStore } from '../../../store/mod.ts';
 import { delayLevelOf } from '../../storing/delay-levels.ts';
+import {
+  type Destination,
+  ownTopic,
+  requireDeliverable,
+  setRealQueue,
+  type Target,
+} from '../../storing/waiting.ts';
 import type { Topic } from '../../tables/topics/topic.ts';
-import { newTopic } from '../../tables/topics/topic-config.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
-
-export interface Target {
-  readonly topic: Topic;
-  readonly queueId: number;
-}
-
-export interface Destination {
-  readonly topic: Topic;
-  readonly queueId: number;
-  readonly properties: Buffer;
-}
 
 /** The first offset from `from` on that may hold a message. Skip it only after `isIntact`. */
 export function firstWaiting(store: LogStore, queue: ConsumeQueue, from: number): number {
@@ -52,19 +47,15 @@ export class DelayTopic {
 
   /**
    * Decides where a message for `target` is stored. If the message has the property DELAY, it goes to
-   * the delay topic, and `properties` are changed. Throws if the name of the real topic is too long for
-   * a record, because the message could then never be delivered.
+   * the delay topic, and `properties` are changed.
    */
-  route({ topic, queueId }: Target, properties: PropertyList): Destination {
+  route(target: Target, properties: PropertyList): Destination {
+    const { topic, queueId } = target;
     const level = Math.min(delayLevelOf(properties), this.levels);
     if (level <= 0) return { topic, queueId, properties: properties.bytes() };
-    if (topic.stored.nameBytes.length > TOPIC_BYTES_MAX) {
-      throw new Failure('UnfitMessage', 'the message is illegal: its topic is too long');
-    }
-    properties
-      .set(PROPERTY.DELAY, String(level))
-      .set(PROPERTY.REAL_TOPIC, topic.name)
-      .set(PROPERTY.REAL_QUEUE_ID, String(queueId));
+    requireDeliverable(topic);
+    properties.set(PROPERTY.DELAY, String(level));
+    setRealQueue(properties, target);
     return { topic: this.#topic, queueId: level - 1, properties: properties.bytes() };
   }
 
@@ -78,9 +69,7 @@ export class DelayTopic {
     return this.#topic.stored.queue(level - 1);
   }
 
-  /** The delay topic. It is created again if an administrator has deleted it. */
   get #topic(): Topic {
-    const found = this.#topics.find(SCHEDULE_TOPIC);
-    return found ?? this.#topics.create(newTopic(SCHEDULE_TOPIC, this.levels));
+    return ownTopic(this.#topics, SCHEDULE_TOPIC, this.levels);
   }
 }

@@ -23,6 +23,7 @@ import {
   type QueueStore,
 } from '../../../store/mod.ts';
 import { dueTimeOf } from '../../storing/delay-levels.ts';
+import type { TakenEscapes } from '../../storing/escapes.ts';
 import type { Intake } from '../../storing/intake.ts';
 import { MessageReader } from '../../storing/message-reader.ts';
 import type { SendCounts } from '../../storing/send-counts.ts';
@@ -32,10 +33,10 @@ import {
   copyOf,
   storeMessage,
 } from '../../storing/store-message.ts';
-import { findRealQueue } from '../../storing/waiting.ts';
+import { type Destination, findTarget } from '../../storing/waiting.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
 import type { DelayProgress } from './delay-progress.ts';
-import { type DelayTopic, type Destination, firstWaiting } from './delay-topic.ts';
+import { type DelayTopic, firstWaiting } from './delay-topic.ts';
 import { ElapsedDelay } from './elapsed-delay.ts';
 
 export interface DelayedQueueParts {
@@ -48,11 +49,7 @@ export interface DelayedQueueParts {
   readonly sent: SendCounts;
   readonly delayTopic: DelayTopic;
   readonly progress: DelayProgress;
-  /** The messages that a slave, as acting master, has already delivered through other groups. */
-  readonly escaped: {
-    readonly isAwaited: boolean;
-    hasDelayed(level: number, queueOffset: number, logOffset: number): boolean;
-  };
+  readonly escaped: TakenEscapes;
 }
 
 type Route = (properties: PropertyList) => Destination | undefined;
@@ -281,10 +278,9 @@ export class DelayedQueue {
   }
 
   readonly #destinationOf: Route = (properties) => {
-    const { topics } = this.#parts;
-    const real = findRealQueue(properties);
-    if (real === undefined) return undefined;
-    const { topic, queueId } = topics.forDelivery(real.name, real.queueId);
+    const target = findTarget(this.#parts.topics, properties);
+    if (target === undefined) return undefined;
+    const { topic, queueId } = target;
     if (topic.unsupported === undefined) return { topic, queueId, properties: properties.bytes() };
     // This broker does not support the topic's queue type. Keep the message for a broker that does.
     return this.#longestDelay(properties);

@@ -10,20 +10,13 @@ import {
   TIMER_TOPIC,
 } from '../../../protocol/mod.ts';
 import { DiskError, type Runtime } from '../../../runtime/mod.ts';
-import {
-  type AppendStatus,
-  LOADING,
-  type LoadingReader,
-  type RecordStore,
-} from '../../../store/mod.ts';
+import { LOADING, type LoadingReader, type RecordStore } from '../../../store/mod.ts';
+import type { TakenEscapes } from '../../storing/escapes.ts';
 import type { Intake } from '../../storing/intake.ts';
 import { MessageReader } from '../../storing/message-reader.ts';
 import { copiesOfTurn, copyOf, storeMessage } from '../../storing/store-message.ts';
-import { findRealQueue } from '../../storing/waiting.ts';
-import type { Topic } from '../../tables/topics/topic.ts';
-import { newTopic } from '../../tables/topics/topic-config.ts';
+import { type Destination, findTarget, isTemporary, ownTopic } from '../../storing/waiting.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
-import type { Destination } from '../delays/delay-topic.ts';
 import { mayEscape } from './due-walk.ts';
 import type { OpenSlot } from './open-slot.ts';
 import { type RollConfig, setRollTime } from './rolling.ts';
@@ -39,17 +32,11 @@ export interface DeliveryParts {
   readonly topics: Topics;
   readonly intake: Intake;
   readonly timerCounts: TimerCounts;
-  /** The messages that an acting master has already delivered through other broker groups. */
-  readonly escaped: {
-    readonly isAwaited: boolean;
-    hasTimed(dueMs: number, logOffset: number): boolean;
-  };
+  readonly escaped: TakenEscapes;
 }
 
 /** `later`: the message cannot be stored now. `damaged`: the timer log points to a wrong record. */
 export type Outcome = 'delivered' | 'stored again' | 'recalled' | 'lost' | 'later' | 'damaged';
-
-const TEMPORARY: readonly AppendStatus[] = ['busy', 'fenced', 'notWritable'];
 
 /** If a message must be loaded from disk, this many following messages are loaded too. */
 const MESSAGES_AHEAD = 128;
@@ -142,14 +129,14 @@ export class Delivery {
     if (escaped.hasTimed(timed.dueMs, record.logOffset) && mayEscape(timed)) {
       return 'delivered';
     }
-    const real = findRealQueue(properties);
-    if (real === undefined) {
+    const target = findTarget(topics, properties);
+    if (target === undefined) {
       runtime.log.warn('Skipped a timed message that names no queue', {
         logOffset: record.logOffset,
       });
       return 'lost';
     }
-    const { topic, queueId } = topics.forDelivery(real.name, real.queueId);
+    const { topic, queueId } = target;
     if (topic.unsupported !== undefined) return this.#postpone(record, properties);
     properties.delete(PROPERTY.TIMER_ROLL_MS);
     properties.set(PROPERTY.TIMER_ENQUEUE_MS, String(timed.storedMs));
@@ -170,7 +157,7 @@ export class Delivery {
     const times = Number(properties.get(PROPERTY.TIMER_ROLL_TIMES) ?? 0) + 1;
     properties.set(PROPERTY.TIMER_ROLL_TIMES, String(times));
     setRollTime(properties, this.#parts.config, this.#parts.runtime.clock.wallMs());
-    const topic = timerTopic(this.#parts.topics);
+    const topic = ownTopic(this.#parts.topics, TIMER_TOPIC);
     const destination = { topic, queueId: 0, properties: properties.bytes() };
     return this.#store(record, destination, 'stored again');
   }
@@ -179,18 +166,13 @@ export class Delivery {
     const { intake, runtime } = this.#parts;
     const copy = copyOf(record, destination);
     let status = storeMessage(intake, copy);
-    if (status !== 'stored' && !TEMPORARY.includes(status)) {
+    if (status !== 'stored' && !isTemporary(status)) {
       // Retry without the added properties. They are only informative, and may not have fitted.
       status = storeMessage(intake, { ...copy, properties: record.properties });
     }
     if (status === 'stored') return done;
-    if (TEMPORARY.includes(status)) return 'later';
+    if (isTemporary(status)) return 'later';
     runtime.log.error('Cannot deliver a timed message', { logOffset: record.logOffset, status });
     return 'lost';
   }
-}
-
-/** The topic in which messages wait; created again if an operator has deleted it. */
-export function timerTopic(topics: Topics): Topic {
-  return topics.find(TIMER_TOPIC) ?? topics.create(newTopic(TIMER_TOPIC, 1));
 }

@@ -9,6 +9,8 @@
  * If deliveries wait for room, due messages move too, and without such a rest. Each lap then frees what
  * was delivered and read in the lap before, and the deliveries keep their order.
  */
+
+import { TIMER_TOPIC } from '../../../protocol/mod.ts';
 import { DiskError, type Runtime, SampledWarning, sleep } from '../../../runtime/mod.ts';
 import type { QueueStore } from '../../../store/mod.ts';
 import type { Intake } from '../../storing/intake.ts';
@@ -19,8 +21,8 @@ import {
   copyOf,
   storeMessage,
 } from '../../storing/store-message.ts';
+import { ownTopic } from '../../storing/waiting.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
-import { timerTopic } from './delivery.ts';
 import { MOVED_BASE } from './moved-timers.ts';
 import type { SlotDelivery } from './slot-delivery.ts';
 import type { TimerIndex } from './timer-index.ts';
@@ -154,7 +156,11 @@ export class TimerMover {
     if (findOpenMs() === undefined) return false;
     const record = this.#reader.find(logOffset);
     if (record === undefined) return !store.awaitsRepair(logOffset);
-    const target = { topic: timerTopic(topics), queueId: 0, properties: record.properties };
+    const target = {
+      topic: ownTopic(topics, TIMER_TOPIC),
+      queueId: 0,
+      properties: record.properties,
+    };
     const copy = copyOf(record, target, record.sysFlag, MOVED_BASE + logOffset);
     // A message after `end` stands in for those before it.
     const status = storeMessage(intake, { ...copy, originalOffset: Math.min(logOffset, end - 1) });

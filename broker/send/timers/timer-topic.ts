@@ -7,13 +7,18 @@ import {
   PROPERTY,
   type PropertyList,
   type PropertyLookup,
+  TIMER_TOPIC,
 } from '../../../protocol/mod.ts';
 import type { Clock } from '../../../runtime/mod.ts';
-import { TOPIC_BYTES_MAX } from '../../../store/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
+import {
+  type Destination,
+  ownTopic,
+  requireDeliverable,
+  setRealQueue,
+  type Target,
+} from '../../storing/waiting.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
-import type { Destination, Target } from '../delays/delay-topic.ts';
-import { timerTopic } from './delivery.ts';
 import { setRollTime } from './rolling.ts';
 import { type OwnersPort, SlotShares } from './slot-shares.ts';
 import { outOf, requestedMs, timeRequest } from './timed-message.ts';
@@ -43,7 +48,7 @@ export class TimerTopic {
 
   constructor(parts: TimerTopicParts) {
     this.#parts = parts;
-    const queueEnd = () => timerTopic(parts.topics).stored.queue(0).nextOffset;
+    const queueEnd = () => ownTopic(parts.topics, TIMER_TOPIC).stored.queue(0).nextOffset;
     this.#shares = new SlotShares(parts.config, parts.tenants, queueEnd);
   }
 
@@ -83,26 +88,22 @@ export class TimerTopic {
   }
 
   /** Call `require` first. Updates `properties`, or returns undefined if the message need not wait. */
-  route({ topic, queueId }: Target, properties: PropertyList): TimedDestination | undefined {
+  route(target: Target, properties: PropertyList): TimedDestination | undefined {
     if (timeRequest(properties) === undefined) return undefined;
     const { clock, config, topics } = this.#parts;
     const nowMs = clock.wallMs();
     const dueMs = requestedMs(properties, nowMs);
     if (!(dueMs > nowMs)) return undefined;
-    if (topic.stored.nameBytes.length > TOPIC_BYTES_MAX) {
-      throw new Failure('UnfitMessage', 'the message is illegal: its topic is too long');
-    }
+    requireDeliverable(target.topic);
     const askedMs = outOf(dueMs, config.timerPrecisionMs);
     // Never move a recall to another slot: it must be in the slot of its message.
     const isRecall = properties.has(PROPERTY.TIMER_DELETE_UNIQUE_KEY);
-    const outMs = isRecall ? askedMs : this.#shares.take(topic.name, askedMs);
-    properties
-      .set(PROPERTY.TIMER_OUT_MS, String(outMs))
-      .set(PROPERTY.REAL_TOPIC, topic.name)
-      .set(PROPERTY.REAL_QUEUE_ID, String(queueId));
+    const outMs = isRecall ? askedMs : this.#shares.take(target.topic.name, askedMs);
+    properties.set(PROPERTY.TIMER_OUT_MS, String(outMs));
+    setRealQueue(properties, target);
     setRollTime(properties, config, nowMs);
     return {
-      topic: timerTopic(topics),
+      topic: ownTopic(topics, TIMER_TOPIC),
       queueId: 0,
       properties: properties.bytes(),
       outMs,

@@ -14,9 +14,10 @@ import { continueSoon, DiskError, type Runtime, sleep, type Timer } from '../../
 import type { QueueStore } from '../../../store/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
 import type { BrokerMeter } from '../../metrics.ts';
+import type { TakenEscapes } from '../../storing/escapes.ts';
 import type { Intake } from '../../storing/intake.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
-import { Delivery, type DeliveryParts } from './delivery.ts';
+import { Delivery } from './delivery.ts';
 import { DueWalk } from './due-walk.ts';
 import { MovedTimers } from './moved-timers.ts';
 import { SlotDelivery } from './slot-delivery.ts';
@@ -43,7 +44,7 @@ export interface TimersParts {
   readonly topics: Topics;
   readonly intake: Intake;
   readonly timerCounts: TimerCounts;
-  readonly escaped: DeliveryParts['escaped'];
+  readonly escaped: TakenEscapes;
   readonly metrics: Pick<BrokerMeter, 'rocketmq_delay_message_latency_seconds'>;
 }
 

@@ -17,6 +17,7 @@ import type { BrokerConfig } from '../../config.ts';
 import type { DiskLimits } from '../../security/limits.ts';
 import type { Intake } from '../../storing/intake.ts';
 import { findMessage, storeMessage, type WholeMessage } from '../../storing/store-message.ts';
+import { ownTopic } from '../../storing/waiting.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
 import { CheckTimes, needsCopy } from './check-times.ts';
 import { type CheckState, propertiesOfCopy } from './copies.ts';
@@ -27,7 +28,6 @@ import {
   type HalfMessages,
   immunityMs,
 } from './half-messages.ts';
-import { ownTopic } from './half-topic.ts';
 import { Keeping, type KeepingParts } from './keeping.ts';
 import { type CheckParts, ProducerChecks } from './producer-check.ts';
 

@@ -9,10 +9,8 @@ import {
 } from '../../../protocol/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
 import { delayLevelOf } from '../../storing/delay-levels.ts';
-import type { Topic } from '../../tables/topics/topic.ts';
-import { newTopic } from '../../tables/topics/topic-config.ts';
+import { type Destination, ownTopic, setRealQueue, type Target } from '../../storing/waiting.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
-import type { Destination, Target } from '../delays/delay-topic.ts';
 
 /** Leaves room for the state of a copy (`copies.ts`), and for the properties that the store adds. */
 const HALF_PROPERTIES_BYTES_MAX = PROPERTIES_BYTES_MAX - 512;
@@ -26,7 +24,7 @@ export function isHalf(properties: PropertyLookup, reconsumeTimes: number): bool
 /** Saves the real topic and queue in the properties. A requested delay begins only at the commit. */
 export function routeHalf(
   { config, topics }: { readonly config: BrokerConfig; readonly topics: Topics },
-  { topic, queueId }: Target,
+  target: Target,
   properties: PropertyList,
 ): Destination {
   if (config.rejectTransactionMessage) {
@@ -34,7 +32,7 @@ export function routeHalf(
     throw new Failure('NoPermission', remark);
   }
   const key = properties.get(PROPERTY.UNIQUE_KEY);
-  properties.set(PROPERTY.REAL_TOPIC, topic.name).set(PROPERTY.REAL_QUEUE_ID, String(queueId));
+  setRealQueue(properties, target);
   if (key !== undefined) properties.set(PROPERTY.TRANSACTION_ID, key);
   const bytes = properties.bytes();
   if (bytes.length > HALF_PROPERTIES_BYTES_MAX) {
@@ -44,9 +42,4 @@ export function routeHalf(
     );
   }
   return { topic: ownTopic(topics, HALF_TOPIC), queueId: 0, properties: bytes };
-}
-
-/** A topic of the broker itself, created again if an operator has deleted it. */
-export function ownTopic(topics: Topics, name: string): Topic {
-  return topics.find(name) ?? topics.create(newTopic(name, 1));
 }

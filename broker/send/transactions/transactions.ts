@@ -33,15 +33,17 @@ import type { BrokerConfig } from '../../config.ts';
 import type { BrokerMeter } from '../../metrics.ts';
 import type { DiskLimits } from '../../security/limits.ts';
 import { delayLevelOf } from '../../storing/delay-levels.ts';
+import type { TakenEscapes } from '../../storing/escapes.ts';
 import type { Intake } from '../../storing/intake.ts';
 import type { Answers, LogTable, LogTables, Written } from '../../storing/journal/log-tables.ts';
 import { ownRecord } from '../../storing/journal/own-records.ts';
 import type { SendAnswer } from '../../storing/send-answer.ts';
 import { copyOf, storeTogether, type WholeMessage } from '../../storing/store-message.ts';
+import { type Destination, ownTopic } from '../../storing/waiting.ts';
 import type { RequireShare } from '../../tables/files/table-limit.ts';
 import type { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
-import type { DelayTopic, Destination } from '../delays/delay-topic.ts';
+import type { DelayTopic } from '../delays/delay-topic.ts';
 import type { TimerTopic } from '../timers/timer-topic.ts';
 import { CheckRounds, type LossesPort, type Place } from './check-rounds.ts';
 import { propertiesOfCopy, removeCheckState } from './copies.ts';
@@ -54,7 +56,6 @@ import {
   type Progress,
   propertiesToEnd,
 } from './half-messages.ts';
-import { ownTopic } from './half-topic.ts';
 import { keyOf, topicOf } from './message-key.ts';
 import { type CountEnd, countEnds, type Decision } from './transaction-counts.ts';
 import { findUnnotedCommit, type UnnotedCommit } from './unnoted-commit.ts';
@@ -83,12 +84,7 @@ export interface TransactionParts {
   readonly losses: LossesPort;
   /** Address of this broker, which is the sender of its own messages. */
   readonly host: DecodedRecord['storeHost'];
-  /** The half messages that an acting master has moved to other broker groups. */
-  readonly escaped: {
-    readonly isAwaited: boolean;
-    readonly halvesEnd: number;
-    hasHalf(logOffset: number): boolean;
-  };
+  readonly escaped: TakenEscapes;
 }
 
 export type SentBody = Pick<Append, 'body' | 'bodyEnd' | 'bodyStart'>;

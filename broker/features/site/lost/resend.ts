@@ -17,24 +17,22 @@ import {
   UNDECIDED_TOPICS,
   WHOLE_BATCH,
 } from '../../../../protocol/mod.ts';
-import type { AppendStatus } from '../../../../store/mod.ts';
 import type { Replication } from '../../../replication/replication.ts';
-import type { DelayTopic, Destination, Target } from '../../../send/delays/delay-topic.ts';
+import type { DelayTopic } from '../../../send/delays/delay-topic.ts';
 import { readTimed } from '../../../send/timers/timed-message.ts';
 import type { TimerTopic } from '../../../send/timers/timer-topic.ts';
-import { ownTopic } from '../../../send/transactions/half-topic.ts';
 import type { Transactions } from '../../../send/transactions/transactions.ts';
 import type { Admission } from '../../../storing/admission.ts';
 import { requirePutOk } from '../../../storing/append-failures.ts';
 import type { Intake } from '../../../storing/intake.ts';
 import { copyOf, findMessage, storeMessage } from '../../../storing/store-message.ts';
+import { type Destination, isTemporary, ownTopic, type Target } from '../../../storing/waiting.ts';
 import { newestPart } from '../../../tables/topics/logical-queue.ts';
 import type { Topic } from '../../../tables/topics/topic.ts';
 import type { Topics } from '../../../tables/topics/topics.ts';
 import { classify, hasCopies, isCommitted, KINDS, type LostRecord } from './kinds.ts';
 import { idOf, KnownMessages, originOf } from './known-messages.ts';
 
-const TEMPORARY: readonly AppendStatus[] = ['busy', 'fenced', 'notWritable'];
 /** Properties that are removed before a resend, because the store sets them. */
 const PLACES = [PROPERTY.INNER_NUM, PROPERTY.INNER_BASE, PROPERTY.INNER_MULTI_QUEUE_OFFSET];
 
@@ -128,7 +126,7 @@ function storeCopy(parts: ResendParts, lost: LostRecord, target: Target): Resend
   for (const name of PLACES) properties.delete(name);
   const copy = copyOf(record, destinationOf(parts, lost, target, properties));
   const status = storeMessage(parts.intake, copy, isBatch ? messagesIn(record).length : 0);
-  if (TEMPORARY.includes(status)) requirePutOk(status, parts.replication.config);
+  if (isTemporary(status)) requirePutOk(status, parts.replication.config);
   return status === 'stored' ? 'sent' : 'refused';
 }
 

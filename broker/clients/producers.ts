@@ -18,8 +18,7 @@ export interface OwnersPort {
 
 export class Producers {
   readonly owners: OwnersPort;
-  /** Called when a connection becomes a member of a group. */
-  onJoin: (group: string) => void = () => undefined;
+  readonly #joinListeners: ((group: string) => void)[] = [];
   readonly #groups = new Map<string, Map<ServerConnection, Member>>();
   /** The groups of each connection, so that a closed connection is removed without a search. */
   readonly #joined = new Map<ServerConnection, Set<string>>();
@@ -34,6 +33,11 @@ export class Producers {
 
   constructor(owners: OwnersPort) {
     this.owners = owners;
+  }
+
+  /** `run` is called when a connection becomes a member of a group. */
+  onJoin(run: (group: string) => void): void {
+    this.#joinListeners.push(run);
   }
 
   noteTransaction(connection: ServerConnection, topic: string): void {
@@ -61,7 +65,7 @@ export class Producers {
     const joined = this.#joined.get(member.connection);
     if (joined === undefined) this.#joined.set(member.connection, new Set([group]));
     else joined.add(group);
-    this.onJoin(group);
+    for (const run of this.#joinListeners) run(group);
   }
 
   leave(group: string, connection: ServerConnection): void {

@@ -63,10 +63,10 @@ function progressTable(timers: Timers): Table<string> {
   /** The slot of the last delivery; reset when the progress past that slot has been written. */
   let deliveredMs = Number.POSITIVE_INFINITY;
   let written = { readMs: 0, queueOffset: 0 };
-  timers.onDelivered = () => {
+  timers.onDelivered(() => {
     deliveredMs = timers.newest.readMs;
     changes.note(TIMERS_KEY);
-  };
+  });
   return {
     changes,
     keys: () => [TIMERS_KEY],

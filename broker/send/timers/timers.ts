@@ -91,6 +91,7 @@ export class Timers {
   readonly #mover: TimerMover;
   readonly #delivery: SlotDelivery;
   readonly #delaysOf: (topic: string) => HistogramSeries;
+  readonly #deliveryListeners: (() => void)[] = [];
   /** Work that comes before everything else, such as opening the files. */
   #preparation: Generator<void> | undefined;
   #isOpen = false;
@@ -104,8 +105,6 @@ export class Timers {
   #isSoon = false;
   #cleanedMs = 0;
   #hasFailed = false;
-  /** Called in each turn that delivers messages, after `newest` has been updated. */
-  onDelivered: () => void = () => undefined;
 
   constructor(parts: TimersParts) {
     const { config, runtime, store, timerCounts } = parts;
@@ -176,6 +175,11 @@ export class Timers {
     });
     this.#mover = new TimerMover(parts, this.#index, this.#delivery, () => this.#openMs);
     store.observe({ topic: TIMER_TOPIC, onArrival: () => this.#onArrival() });
+  }
+
+  /** `run` is called in each turn that delivers messages, after `newest` has been updated. */
+  onDelivered(run: () => void): void {
+    this.#deliveryListeners.push(run);
   }
 
   open(): void {
@@ -467,11 +471,16 @@ export class Timers {
     const mustWait = this.#isMaster ? this.#delivery.isFull : !this.#knowsProgress;
     const canRead = mustWait || this.#index.follow(ARRIVALS_AT_ONCE, this.#arrived);
     if (this.#isMaster) this.#delivery.noteProgress();
-    if (this.#delivery.copiedEnd !== copiedEnd) this.onDelivered();
-    if (this.#index.next !== next || this.#delivery.copiedEnd !== copiedEnd) this.#save.changed();
+    const hasDelivered = this.#delivery.copiedEnd !== copiedEnd;
+    if (hasDelivered) this.#tellListeners();
+    if (hasDelivered || this.#index.next !== next) this.#save.changed();
     this.#clean();
     if (!canRead) return RETRY_MS;
     return this.#index.next === next ? waitMs : 0;
+  }
+
+  #tellListeners(): void {
+    for (const run of this.#deliveryListeners) run();
   }
 
   readonly #arrived = (message: Arrival): void => {

@@ -135,9 +135,9 @@ export class Transactions implements LogTable {
       storeAgain: (copy, former, onResult) => this.#storeAgain(copy, former, onResult),
       saveProgress: () => this.#saveSoon(),
     });
-    parts.producers.onJoin = (group) => {
+    parts.producers.onJoin((group) => {
       if (this.#isRunning) this.#rounds.onProducer(group);
-    };
+    });
     parts.store.observe({
       topic: HALF_TOPIC,
       onArrival: () => {

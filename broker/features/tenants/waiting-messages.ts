@@ -169,7 +169,9 @@ export class WaitingMessages {
   /** Returns false if the entries must be repaired first. */
   #read(queue: ConsumeQueue, from: number, count: number): boolean {
     const { store } = this.#parts;
-    const [run, followed, first] = [this.#run, this.#of(queue), this.#firstPlace(queue)];
+    const run = this.#run;
+    const followed = this.#of(queue);
+    const first = this.#firstPlace(queue);
     queue.entries(from, count, run);
     if (run.count === 0 && !store.isIntact(queue, from)) return false;
     followed.next = from + 1;

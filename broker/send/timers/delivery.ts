@@ -27,8 +27,6 @@ export interface DeliveryParts {
   readonly runtime: Pick<Runtime, 'clock' | 'internalErrors' | 'log'>;
   readonly store: RecordStore;
   readonly config: RollConfig;
-  /** Called when the record of a postponed (`later`) message has been loaded from disk. */
-  readonly onLoaded: () => void;
   readonly topics: Topics;
   readonly intake: Intake;
   readonly timerCounts: TimerCounts;
@@ -45,18 +43,16 @@ type Slot = Pick<OpenSlot, 'due' | 'startMs' | 'isRecalled'>;
 
 export class Delivery {
   readonly #parts: DeliveryParts;
-  readonly #reading: Parameters<typeof readOrPostpone>[0];
+  readonly #precisionMs: number;
   readonly #reader: MessageReader;
   readonly #ifLoaded: LoadingReader;
 
-  constructor(parts: DeliveryParts) {
+  /** `onLoaded` is called when the record of a `later` message has been loaded from disk. */
+  constructor(parts: DeliveryParts, onLoaded: () => void) {
     this.#parts = parts;
-    this.#reading = {
-      internalErrors: parts.runtime.internalErrors,
-      precisionMs: parts.config.timerPrecisionMs,
-    };
+    this.#precisionMs = parts.config.timerPrecisionMs;
     this.#reader = new MessageReader(parts.store);
-    this.#ifLoaded = parts.store.coldReader.openReader(parts.onLoaded);
+    this.#ifLoaded = parts.store.coldReader.openReader(onLoaded);
   }
 
   get copiesOfTurn(): number {
@@ -64,9 +60,11 @@ export class Delivery {
   }
 
   readonly recalledBy = (logOffset: number): string | undefined | false => {
+    const { runtime, store } = this.#parts;
     const record = this.#reader.find(logOffset);
-    if (record === undefined && this.#parts.store.awaitsRepair(logOffset)) return false;
-    return record && readOrPostpone(this.#reading, record, this.#reader.properties)?.recalls;
+    if (record === undefined) return store.awaitsRepair(logOffset) ? false : undefined;
+    const { properties } = this.#reader;
+    return readOrPostpone(record, properties, this.#precisionMs, runtime.internalErrors)?.recalls;
   };
 
   /** Delivers one message. A bug only postpones the message, because any master would hit the bug. */
@@ -111,7 +109,7 @@ export class Delivery {
 
   #deliverRecord(record: DecodedRecord, slot: Slot): Outcome {
     const properties = this.#reader.properties;
-    const timed = readTimed(record, properties, this.#reading.precisionMs);
+    const timed = readTimed(record, properties, this.#precisionMs);
     if (timed === undefined) return 'damaged';
     const isEarlier = slot.startMs < timed.outMs;
     const isRecalled = timed.recalls !== undefined || slot.isRecalled(timed.topic, properties);

@@ -98,12 +98,10 @@ export function readTimed(
 
 /** Like `readTimed`, but a bug only postpones the message. An exception would stop all replicas. */
 export function readOrPostpone(
-  {
-    internalErrors,
-    precisionMs,
-  }: { readonly internalErrors: InternalErrors; readonly precisionMs: number },
   record: DecodedRecord,
   properties: PropertyLookup,
+  precisionMs: number,
+  internalErrors: InternalErrors,
 ): TimedMessage | undefined {
   try {
     return readTimed(record, properties, precisionMs);

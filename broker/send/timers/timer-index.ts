@@ -246,9 +246,9 @@ export class TimerIndex {
   }
 
   #follow(record: DecodedRecord, arrived: (message: Arrival) => void): boolean {
-    const { log, moved, store } = this.#parts;
+    const { internalErrors, log, moved, precisionMs, store } = this.#parts;
     const { logOffset, size } = record;
-    const timed = readOrPostpone(this.#parts, record, this.#reader.properties);
+    const timed = readOrPostpone(record, this.#reader.properties, precisionMs, internalErrors);
     if (timed === undefined) {
       log.warn('Skipped a message without a delivery time in the timer topic', { logOffset });
       return true;

@@ -39,9 +39,6 @@ export interface TimerMoverParts {
   readonly store: QueueStore;
   readonly topics: Topics;
   readonly intake: Intake;
-}
-
-interface Parts extends TimerMoverParts {
   readonly index: TimerIndex;
   readonly delivery: SlotDelivery;
   /** The start of the open slot; undefined unless this broker delivers now. */
@@ -49,21 +46,15 @@ interface Parts extends TimerMoverParts {
 }
 
 export class TimerMover {
-  readonly #parts: Parts;
+  readonly #parts: TimerMoverParts;
   readonly #reader: MessageReader;
   readonly #stuck: SampledWarning;
   /** Where the log ended when moving began, and the bytes that were moved since. */
   #lap = { logEnd: 0, bytes: 0, startMs: 0 };
   #isRunning = false;
 
-  constructor(
-    parts: TimerMoverParts,
-    index: TimerIndex,
-    delivery: SlotDelivery,
-    findOpenMs: Parts['findOpenMs'],
-  ) {
-    const { intake, runtime, store, topics } = parts;
-    this.#parts = { runtime, store, topics, intake, index, delivery, findOpenMs };
+  constructor(parts: TimerMoverParts) {
+    this.#parts = parts;
     this.#reader = new MessageReader(parts.store);
     this.#stuck = new SampledWarning(parts.runtime, STUCK);
   }

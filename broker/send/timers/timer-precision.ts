@@ -33,7 +33,8 @@ export class TimerPrecision {
    * Throws a `StoreError` if the precision has changed and messages are waiting.
    */
   fit(saved: SavedTimers, timerLog: TimerLog, queueEnd: number): SavedTimers {
-    const [savedMs, wantedMs] = [this.#savedMs, this.#wantedMs];
+    const savedMs = this.#savedMs;
+    const wantedMs = this.#wantedMs;
     this.hasChanged = (savedMs ?? wantedMs) !== wantedMs || saved.readMs % wantedMs !== 0;
     if (savedMs !== undefined && !this.hasChanged) return saved;
     // Drop the wheel's checksum, so that the wheel is rebuilt from the timer log.

@@ -125,7 +125,8 @@ export class Timers {
     this.#knowsProgress = (this.#saved?.queueOffset ?? 0) > 0;
     const none = { readMs: this.#slotAt(clock.wallMs()), untilMs: 0, queueOffset: 0, lateEnd: 0 };
     this.#progress = new TimerProgress(this.#saved ?? none);
-    const [wheel, timerLog] = [this.#wheel, this.#timerLog];
+    const wheel = this.#wheel;
+    const timerLog = this.#timerLog;
     const moved = new MovedTimers(disk, store, folder);
     this.#index = new TimerIndex({
       internalErrors,
@@ -166,14 +167,19 @@ export class Timers {
       timerCounts,
       index: this.#index,
       progress: this.#progress,
-      delivery: createDelivery(parts, () => this.#arm(0)),
+      delivery: new Delivery(parts, () => this.#arm(0)),
       isInterrupted: () => this.#isPreparing,
       onDamage: (reason) => {
         this.#damage = reason;
         this.#prepare();
       },
     });
-    this.#mover = new TimerMover(parts, this.#index, this.#delivery, () => this.#openMs);
+    this.#mover = new TimerMover({
+      ...parts,
+      index: this.#index,
+      delivery: this.#delivery,
+      findOpenMs: () => this.#openMs,
+    });
     store.observe({ topic: TIMER_TOPIC, onArrival: () => this.#onArrival() });
   }
 
@@ -495,9 +501,4 @@ export class Timers {
     this.#cleanedMs = nowMs;
     this.#timerLog.removeExpired(this.#parts.store.minOffset);
   }
-}
-
-function createDelivery(parts: TimersParts, onLoaded: () => void): Delivery {
-  const { config, escaped, intake, runtime, store, timerCounts, topics } = parts;
-  return new Delivery({ config, runtime, store, topics, intake, timerCounts, escaped, onLoaded });
 }

@@ -57,8 +57,8 @@ export function sendOf(record: DecodedRecord, properties: PropertyLookup): Send 
 /** Compares two sends of equal messages. Without a first offset, the born time decides. */
 export function isSameSend(one: Send, other: Send): boolean {
   if (one.bornMs !== other.bornMs) return false;
-  const [first, otherFirst] = [one.firstOffset, other.firstOffset];
-  return first === undefined || otherFirst === undefined || first === otherFirst;
+  if (one.firstOffset === undefined || other.firstOffset === undefined) return true;
+  return one.firstOffset === other.firstOffset;
 }
 
 export function readCheckState(

@@ -38,9 +38,11 @@ import { idIn, keyOf, topicOf } from './message-key.ts';
 const GROUP = 'CID_RMQ_SYS_TRANS';
 const QUEUE = 0;
 /** Properties of a note that only Gantry reads. */
-const [ENDED_KEY, ENDED_BEFORE] = ['GANTRY_ENDED_KEY', 'GANTRY_ENDED_BEFORE'];
+const ENDED_KEY = 'GANTRY_ENDED_KEY';
+const ENDED_BEFORE = 'GANTRY_ENDED_BEFORE';
 /** The indexes of the two topics in `reader`. */
-const [HALVES, OPERATIONS] = [0, 1];
+const HALVES = 0;
+const OPERATIONS = 1;
 /**
  * Limits memory, as millions of transactions may end while one stays open. Once there are this many
  * `Operation` entries, each further entry covers this many messages of the operation topic.

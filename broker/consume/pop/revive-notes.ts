@@ -4,8 +4,7 @@
  */
 import type { ReviveNote } from '../../../protocol/bodies/mod.ts';
 import { formatProperties, PROPERTY, reviveTopic, TIMER_TOPIC } from '../../../protocol/mod.ts';
-import { setRollTime } from '../../send/timers/rolling.ts';
-import { outOf } from '../../send/timers/timed-message.ts';
+import { outOf, setRollTime } from '../../send/timers/timed-message.ts';
 import { ownRecord } from '../../storing/journal/own-records.ts';
 import { storeMessage } from '../../storing/store-message.ts';
 import { ownTopic } from '../../storing/waiting.ts';

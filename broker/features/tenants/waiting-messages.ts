@@ -23,8 +23,13 @@ import {
 } from '../../../store/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
 import type { DelayProgress } from '../../send/delays/delay-progress.ts';
-import { type RollConfig, rollMsOf, wantedRollMs } from '../../send/timers/rolling.ts';
-import { requestedMs, slotOf } from '../../send/timers/timed-message.ts';
+import {
+  type RollConfig,
+  requestedMs,
+  rollMsOf,
+  slotOf,
+  wantedRollMs,
+} from '../../send/timers/timed-message.ts';
 import type { Account, Accounts } from './accounts.ts';
 import { type Counting, ITEMS_A_TURN } from './counting.ts';
 import { freesTimer } from './recalls.ts';

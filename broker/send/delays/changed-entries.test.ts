@@ -7,7 +7,7 @@ import { Simulation } from '../../../simulation/mod.ts';
 import { brokerConfig, STORE } from '../../../test/fakes/broker-world.ts';
 import { byLevel } from '../../../test/levels/level.ts';
 import { type Broker, startBroker } from '../../mod.ts';
-import { DelayService } from './delay-service.ts';
+import { DelayService } from './delayed-queue.ts';
 
 const FILE_ENTRIES = 3;
 const DELAY_MS = 15_000;

@@ -1,11 +1,10 @@
 /**
- * Delivers the messages of one delay level in order. To deliver a message means to store a copy in its
- * real topic. That happens as soon as the message is due, and never earlier.
+ * Delivers delayed messages, those of each level in order. To deliver a message means to store a copy in
+ * its real topic. That happens as soon as the message is due, and never earlier.
  *
- * The class sleeps until the first message is due. Progress is recorded when the copies are in the log.
+ * A level sleeps until its first message is due. Progress is recorded when the copies are in the log.
  * If the log loses a copy, the message is delivered again.
  */
-
 import { type PropertyList, type RecordView, SCHEDULE_TOPIC } from '../../../protocol/mod.ts';
 import {
   type Clock,
@@ -37,7 +36,6 @@ import { type Destination, findTarget } from '../../storing/waiting.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
 import type { DelayProgress } from './delay-progress.ts';
 import { type DelayTopic, firstWaiting } from './delay-topic.ts';
-import { ElapsedDelay } from './elapsed-delay.ts';
 
 export interface DelayedQueueParts {
   readonly clock: Clock;
@@ -58,7 +56,58 @@ type Route = (properties: PropertyList) => Destination | undefined;
 const SLEEP_MS_MAX = 1000;
 const RETRY_MS = 100;
 
-export class DelayedQueue {
+/** Delivers delayed messages, with one `DelayedQueue` for each delay level. */
+export class DelayService {
+  readonly #parts: DelayedQueueParts;
+  readonly #queues = new Map<number, DelayedQueue>();
+  #isRunning = false;
+
+  constructor(parts: DelayedQueueParts) {
+    this.#parts = parts;
+    parts.store.observe({
+      topic: SCHEDULE_TOPIC,
+      onArrival: ({ queueId }) => {
+        if (this.#isRunning) this.#wake(queueId + 1);
+      },
+    });
+  }
+
+  start(): void {
+    const { progress, store } = this.#parts;
+    this.#isRunning = true;
+    // Levels that are no longer configured may still have messages.
+    const stored = store.queuesOf(SCHEDULE_TOPIC).map(({ queueId }) => queueId + 1);
+    for (const level of new Set([...stored, ...progress.levels()])) this.#wake(level);
+  }
+
+  stop(): void {
+    this.#isRunning = false;
+    for (const queue of this.#queues.values()) queue.stop();
+    this.#queues.clear();
+  }
+
+  /** Log offset of the oldest undelivered message, or infinity. This also works on a slave. */
+  neededFrom(): number {
+    const { progress, store } = this.#parts;
+    const waiting = store.queuesOf(SCHEDULE_TOPIC).map((queue) => {
+      const first = firstWaiting(store, queue, progress.next(queue.queueId + 1));
+      if (first >= queue.maxOffset) return Number.POSITIVE_INFINITY;
+      return store.isIntact(queue, first) ? queue.logOffsetOf(first) : 0;
+    });
+    return Math.min(Number.POSITIVE_INFINITY, ...waiting);
+  }
+
+  #wake(level: number): void {
+    let queue = this.#queues.get(level);
+    if (queue === undefined) {
+      queue = new DelayedQueue(this.#parts, level);
+      this.#queues.set(level, queue);
+    }
+    queue.wake();
+  }
+}
+
+class DelayedQueue {
   readonly #parts: DelayedQueueParts;
   readonly #level: number;
   readonly #elapsed: ElapsedDelay;
@@ -287,4 +336,34 @@ export class DelayedQueue {
   };
 
   readonly #longestDelay: Route = (properties) => this.#parts.delayTopic.postpone(properties);
+}
+
+/**
+ * Finds messages that have waited for their full delay, using only the monotonic clock. This matters
+ * when the wall clock is set back. Store times never decrease, so an hour back would otherwise add an
+ * hour of delay.
+ *
+ * The class records the end of the queue. One delay later, all messages before that end have waited
+ * long enough. So a message is held for at most two delays, and none is delivered early.
+ */
+export class ElapsedDelay {
+  readonly #clock: Pick<Clock, 'monotonicMs'>;
+  readonly #delayMs: () => number;
+  #noted = { queueEnd: 0, atMs: 0 };
+  #waitedEnd = 0;
+
+  constructor(clock: Pick<Clock, 'monotonicMs'>, delayMs: () => number) {
+    this.#clock = clock;
+    this.#delayMs = delayMs;
+    this.#noted.atMs = clock.monotonicMs();
+  }
+
+  hasPassed(offset: number, queueEnd: number): boolean {
+    const nowMs = this.#clock.monotonicMs();
+    if (nowMs - this.#noted.atMs >= this.#delayMs()) {
+      this.#waitedEnd = this.#noted.queueEnd;
+      this.#noted = { queueEnd, atMs: nowMs };
+    }
+    return offset < this.#waitedEnd;
+  }
 }

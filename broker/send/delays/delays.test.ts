@@ -14,7 +14,7 @@ import {
 import { byLevel } from '../../../test/levels/level.ts';
 import { delayLevelsOf, dueTimeOf } from '../../storing/delay-levels.ts';
 import { DelayProgress } from './delay-progress.ts';
-import { ElapsedDelay } from './elapsed-delay.ts';
+import { ElapsedDelay } from './delayed-queue.ts';
 
 const body = Buffer.from('hello');
 const delayed = (level: string) =>

@@ -5,8 +5,8 @@ import type { Sharing } from '../../kernel/hooks.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { delayLevelsOf } from '../../storing/delay-levels.ts';
 import { DelayProgress } from './delay-progress.ts';
-import { DelayService } from './delay-service.ts';
 import { DelayTopic } from './delay-topic.ts';
+import { DelayService } from './delayed-queue.ts';
 
 interface Shared {
   readonly delays: DelayProgress;

@@ -19,8 +19,14 @@ import { type Destination, findTarget, isTemporary, ownTopic } from '../../stori
 import type { Topics } from '../../tables/topics/topics.ts';
 import { mayEscape } from './due-walk.ts';
 import type { OpenSlot } from './open-slot.ts';
-import { type RollConfig, setRollTime } from './rolling.ts';
-import { POSTPONED_MS, readOrPostpone, readTimed, type TimedMessage } from './timed-message.ts';
+import {
+  POSTPONED_MS,
+  type RollConfig,
+  readOrPostpone,
+  readTimed,
+  setRollTime,
+  type TimedMessage,
+} from './timed-message.ts';
 import type { TimerCounts } from './timer-counts.ts';
 
 export interface DeliveryParts {

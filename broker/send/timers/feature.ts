@@ -1,16 +1,18 @@
 /** Delivery times: a message waits on the timer wheel, and is then copied to its topic. */
 import { timerMetrics } from '../../../protocol/bodies/mod.ts';
-import type { Sharing } from '../../kernel/hooks.ts';
+import { Failure } from '../../../protocol/mod.ts';
+import type { BrokerHandlers, Sharing } from '../../kernel/hooks.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
+import type { BrokerMeter } from '../../metrics.ts';
 import { type Table, TIMERS_KEY } from '../../storing/journal/tables.ts';
 import { Changes } from '../../tables/files/recent-changes.ts';
-import { TimerCounts } from './timer-counts.ts';
-import { observeTimers } from './timer-gauges.ts';
-import { timerHandlers } from './timer-handlers.ts';
+import { STORAGE, TimerCounts } from './timer-counts.ts';
 import { TimerTopic } from './timer-topic.ts';
 import { Timers } from './timers.ts';
 
 const IDLE_MS = 60_000;
+/** Histogram bounds in seconds from now. Each bucket counts what is due after the previous bound. */
+const BOUNDS_SECONDS = [5, 60, 300, 900, 3600, 14_400, 28_800, 86_400];
 
 interface Shared {
   readonly timers: Timers | undefined;
@@ -38,7 +40,7 @@ export function openTimers(kernel: Kernel): Sharing<Shared> {
   }
   return {
     shared: { timers, timerCounts, timerTopic },
-    handlers: timerHandlers({ timers, timerCounts }),
+    handlers: timerHandlers(timers, timerCounts),
     info() {
       const { lateMs = 0, notOnWheel = 0 } = timers?.facts() ?? {};
       return {
@@ -92,4 +94,45 @@ function progressTable(timers: Timers): Table<string> {
       if (isDue || queueOffset !== written.queueOffset) changes.note(TIMERS_KEY, false);
     },
   };
+}
+
+/** Answers the requests of replicas about timers. */
+function timerHandlers(timers: Timers | undefined, timerCounts: TimerCounts): BrokerHandlers {
+  const requireTimers = (): Timers => {
+    if (timers !== undefined) return timers;
+    throw new Failure('InternalError', 'This broker has no timers: timerWheelEnable is false');
+  };
+  return {
+    GET_TIMER_CHECK_POINT: () => ({ body: requireTimers().checkpoint() }),
+    GET_TIMER_METRICS: () => {
+      requireTimers();
+      return { body: timerMetrics.encode(timerCounts.toBody()) };
+    },
+  };
+}
+
+/** The metrics of timers, with RocketMQ's names. */
+function observeTimers(metrics: BrokerMeter, timers: Timers, counts: TimerCounts): void {
+  const one = (value: () => number) => () => [{ labels: STORAGE, value: value() }];
+  const byTopic =
+    (value: (count: { waiting: number; arrived: number; delivered: number }) => number) => () =>
+      [...counts.all()].map(([topic, count]) => ({
+        labels: { ...STORAGE, topic },
+        value: value(count),
+      }));
+  metrics.rocketmq_timer_enqueue_lag.observe(one(() => timers.facts().notOnWheel));
+  metrics.rocketmq_timer_enqueue_latency_milliseconds.observe(
+    one(() => timers.facts().notOnWheelMs),
+  );
+  metrics.rocketmq_timer_dequeue_lag.observe(one(() => counts.waiting));
+  metrics.rocketmq_timer_dequeue_latency_milliseconds.observe(one(() => timers.facts().lateMs));
+  metrics.rocketmq_timing_messages.observe(byTopic(({ waiting }) => Math.max(0, waiting)));
+  metrics.rocketmq_timer_enqueue_total.observe(byTopic(({ arrived }) => arrived));
+  metrics.rocketmq_timer_dequeue_total.observe(byTopic(({ delivered }) => delivered));
+  metrics.rocketmq_timer_message_snapshot.observe(() =>
+    timers.waitingWithin(BOUNDS_SECONDS).map((value, index) => ({
+      labels: { ...STORAGE, timer_bound_s: String(BOUNDS_SECONDS[index]) },
+      value,
+    })),
+  );
 }

@@ -19,13 +19,16 @@ import {
   type Target,
 } from '../../storing/waiting.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
-import { setRollTime } from './rolling.ts';
-import { type OwnersPort, SlotShares } from './slot-shares.ts';
-import { outOf, requestedMs, timeRequest } from './timed-message.ts';
+import { outOf, requestedMs, setRollTime, timeRequest } from './timed-message.ts';
 
 export interface TimedDestination extends Destination {
   /** The start of the message's slot. The message can be recalled until then. */
   readonly outMs: number;
+}
+
+interface OwnersPort {
+  readonly all: ReadonlyMap<string, unknown>;
+  findOwner(topic: string): { readonly name: string } | undefined;
 }
 
 export interface TimerTopicParts {
@@ -35,6 +38,7 @@ export interface TimerTopicParts {
   readonly tenants: OwnersPort;
 }
 
+const SLOTS_MAX = 16_384;
 const OLD_TIMER_PROPERTIES = [
   PROPERTY.TIMER_DELAY_SECONDS,
   PROPERTY.TIMER_DELIVER_MS,
@@ -113,4 +117,54 @@ export class TimerTopic {
 
 function refuse(why: string): never {
   throw new Failure('IllegalMessage', `Cannot store the message: ${why}`);
+}
+
+/**
+ * Limits the number of timed messages that one tenant has in a slot. Slots are delivered in order, so a
+ * crowded slot would delay the messages of all tenants. Excess messages go to the next slot with room.
+ *
+ * Each tenant has counts for at most `SLOTS_MAX` slots; the oldest is dropped. The counts are not
+ * saved.
+ */
+class SlotShares {
+  readonly #config: BrokerConfig;
+  readonly #tenants: OwnersPort;
+  readonly #counts = new Map<string, Map<number, number>>();
+  /** The slot counts of the last message's tenant. The message is counted once it is stored. */
+  #lastCounts: Map<number, number> | undefined;
+  #lastSlotMs = 0;
+  #lastEnd = 0;
+  readonly #queueEnd: () => number;
+
+  constructor(config: BrokerConfig, tenants: OwnersPort, queueEnd: () => number) {
+    this.#queueEnd = queueEnd;
+    this.#config = config;
+    this.#tenants = tenants;
+  }
+
+  /** Returns the start of the slot for a message that asks for the slot at `outMs`. */
+  take(topic: string, outMs: number): number {
+    const { tenantTimersPerSecond, timerPrecisionMs } = this.#config;
+    const isShared = this.#tenants.all.size > 1 && tenantTimersPerSecond > 0;
+    this.#countLast();
+    const owner = isShared ? this.#tenants.findOwner(topic) : undefined;
+    if (owner === undefined) return outMs;
+    const counts = this.#counts.get(owner.name) ?? new Map<number, number>();
+    if (counts.size === 0) this.#counts.set(owner.name, counts);
+    const countMax = (tenantTimersPerSecond * timerPrecisionMs) / 1000;
+    let slotMs = outMs;
+    while ((counts.get(slotMs) ?? 0) >= countMax) slotMs += timerPrecisionMs;
+    this.#lastCounts = counts;
+    this.#lastSlotMs = slotMs;
+    this.#lastEnd = this.#queueEnd();
+    return slotMs;
+  }
+
+  #countLast(): void {
+    const counts = this.#lastCounts;
+    this.#lastCounts = undefined;
+    if (counts === undefined || this.#queueEnd() <= this.#lastEnd) return;
+    counts.set(this.#lastSlotMs, (counts.get(this.#lastSlotMs) ?? 0) + 1);
+    if (counts.size > SLOTS_MAX) counts.delete(counts.keys().next().value as number);
+  }
 }

@@ -1,6 +1,6 @@
 /**
  * Visits the undecided transactions periodically: asks their producers, gives them up, moves them to
- * the end of the log, or drops them. `check-times.ts` and `keeping.ts` say when.
+ * the end of the log, or drops them. `round-rules.ts` says when.
  */
 
 import {
@@ -19,7 +19,6 @@ import type { Intake } from '../../storing/intake.ts';
 import { findMessage, storeMessage, type WholeMessage } from '../../storing/store-message.ts';
 import { ownTopic } from '../../storing/waiting.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
-import { CheckTimes, needsCopy } from './check-times.ts';
 import { type CheckState, propertiesOfCopy } from './copies.ts';
 import {
   ageOf,
@@ -28,8 +27,8 @@ import {
   type HalfMessages,
   immunityMs,
 } from './half-messages.ts';
-import { Keeping, type KeepingParts } from './keeping.ts';
 import { type CheckParts, ProducerChecks } from './producer-check.ts';
+import { CheckTimes, Keeping, type KeepingParts, needsCopy } from './round-rules.ts';
 
 /** Maximum number of half messages to check in one turn of the event loop. */
 const ROUND_MESSAGES = 256;

@@ -1,6 +1,6 @@
 /**
  * The fast path of END_TRANSACTION, for the one-way requests that clients send. It only reads the
- * header faster. Requests that must be refused are left to `end-handler.ts`.
+ * header faster. Requests that must be refused are left to `handlers.ts`.
  */
 
 import type { HistogramSeries } from '../../../metrics/mod.ts';
@@ -14,7 +14,7 @@ import {
 import { type FastHandler, refusalOf, requestSeries } from '../../../remoting/mod.ts';
 import type { BrokerMeter } from '../../metrics.ts';
 import { MessageReader } from '../../storing/message-reader.ts';
-import { type EndParts, endTransaction } from './end-handler.ts';
+import { type EndParts, endTransaction } from './handlers.ts';
 
 const FIELDS = {
   producerGroup: 0,

@@ -4,10 +4,9 @@ import type { Sharing } from '../../kernel/hooks.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { openDelays } from '../delays/feature.ts';
 import { openTimers } from '../timers/feature.ts';
-import { endHandlers } from './end-handler.ts';
 import { fastEnd } from './fast-end.ts';
-import { resumeHandlers } from './resume-handler.ts';
-import { observeTransactions, sumUndecided } from './transaction-gauges.ts';
+import { endHandlers, resumeHandlers } from './handlers.ts';
+import { observeTransactions, sumUndecided } from './transaction-metrics.ts';
 import { Transactions } from './transactions.ts';
 
 interface Shared {

@@ -26,13 +26,15 @@ import { logOffsetFrom } from '../../storing/message-reader.ts';
 import type { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';
 import {
   type CheckState,
+  idIn,
   isCopy,
   isSameSend,
+  keyOf,
   readCheckState,
   type Send,
   sendOf,
+  topicOf,
 } from './copies.ts';
-import { idIn, keyOf, topicOf } from './message-key.ts';
 
 /** RocketMQ keeps its progress in both topics as the offsets of this group. */
 const GROUP = 'CID_RMQ_SYS_TRANS';

@@ -46,8 +46,14 @@ import type { Topics } from '../../tables/topics/topics.ts';
 import type { DelayTopic } from '../delays/delay-topic.ts';
 import type { TimerTopic } from '../timers/timer-topic.ts';
 import { CheckRounds, type LossesPort, type Place } from './check-rounds.ts';
-import { propertiesOfCopy, removeCheckState } from './copies.ts';
-import { findDelivery, isOvertaken, type SearchedStore } from './deliveries.ts';
+import {
+  findDelivery,
+  findUnnotedCommit,
+  isOvertaken,
+  type SearchedStore,
+  type UnnotedCommit,
+} from './commits.ts';
+import { keyOf, propertiesOfCopy, removeCheckState, topicOf } from './copies.ts';
 import {
   encodeEnded,
   type HalfMessage,
@@ -56,9 +62,7 @@ import {
   type Progress,
   propertiesToEnd,
 } from './half-messages.ts';
-import { keyOf, topicOf } from './message-key.ts';
-import { type CountEnd, countEnds, type Decision } from './transaction-counts.ts';
-import { findUnnotedCommit, type UnnotedCommit } from './unnoted-commit.ts';
+import { type CountEnd, countEnds, type Decision } from './transaction-metrics.ts';
 
 export interface TransactionParts {
   readonly clock: Clock;

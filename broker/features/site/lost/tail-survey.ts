@@ -14,8 +14,8 @@ import {
   PropertyList,
 } from '../../../../protocol/mod.ts';
 import type { TailPage } from '../../../../store/mod.ts';
+import { keyOf } from '../../../send/transactions/copies.ts';
 import { endedIn } from '../../../send/transactions/half-messages.ts';
-import { keyOf } from '../../../send/transactions/message-key.ts';
 import { AUDIENCE, recordOf } from '../../../storing/journal/records.ts';
 import { classify, KINDS, type LostRecord } from './kinds.ts';
 

@@ -1,10 +1,38 @@
-/** Counts the undecided transactions by topic, for the metrics and the broker's status. */
+/** Counts the ended and the undecided transactions by topic, for the metrics and the broker's status. */
+
 import type { Clock } from '../../../runtime/mod.ts';
 import type { BrokerMeter } from '../../metrics.ts';
-import type { HalfMessage } from './half-messages.ts';
-import type { Transactions } from './transactions.ts';
+import type { HalfMessage, HalfMessages } from './half-messages.ts';
 
-type Shown = Pick<Transactions, 'shown'>;
+export type Decision = 'commit' | 'rollback';
+
+type Meters = Pick<
+  BrokerMeter,
+  | 'rocketmq_commit_messages_total'
+  | 'rocketmq_rollback_messages_total'
+  | 'rocketmq_finish_message_latency_milliseconds'
+>;
+
+/** `ageMs` is the time since the producer made the message. */
+export type CountEnd = (decision: Decision, topic: string, ageMs: number) => void;
+
+export function countEnds(metrics: Meters): CountEnd {
+  const labelsOf = (topic: string) => ({ topic });
+  const ends = {
+    commit: metrics.rocketmq_commit_messages_total.lookupBy(labelsOf),
+    rollback: metrics.rocketmq_rollback_messages_total.lookupBy(labelsOf),
+  };
+  const ages = metrics.rocketmq_finish_message_latency_milliseconds.lookupBy(labelsOf);
+  return (decision, topic, ageMs) => {
+    ends[decision](topic).add(1);
+    // Record whole seconds, as RocketMQ does for this metric. Its buckets are made for seconds.
+    if (decision === 'commit') ages(topic).observe(Math.max(0, Math.floor(ageMs / 1000)));
+  };
+}
+
+interface Shown {
+  readonly shown: Pick<HalfMessages, 'all' | 'openByTopic'> | undefined;
+}
 
 interface Undecided {
   open: number;
@@ -12,11 +40,7 @@ interface Undecided {
   oldestOpenMs: number;
 }
 
-export function observeTransactions(
-  metrics: BrokerMeter,
-  clock: Clock,
-  transactions: Transactions,
-): void {
+export function observeTransactions(metrics: BrokerMeter, clock: Clock, transactions: Shown): void {
   const sample = (valueOf: (undecided: Undecided) => number) => () =>
     Array.from(countUndecided(transactions, clock.wallMs()), ([topic, undecided]) => ({
       labels: { topic },

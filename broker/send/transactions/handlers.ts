@@ -1,5 +1,7 @@
-/** END_TRANSACTION: a producer commits or rolls back a half message. */
-
+/**
+ * END_TRANSACTION: a producer commits or rolls back a half message.
+ * RESUME_CHECK_HALF_MESSAGE: restarts the checks of a half message, even if it was given up.
+ */
 import {
   type brokerRequests,
   type DecodedRecord,
@@ -8,6 +10,8 @@ import {
   isOneway,
   PROPERTY,
   type PropertyLookup,
+  parseOffsetMessageId,
+  UNDECIDED_TOPICS,
 } from '../../../protocol/mod.ts';
 import { type Handlers, NO_ANSWER, type Request } from '../../../remoting/mod.ts';
 import type { Clock } from '../../../runtime/mod.ts';
@@ -17,9 +21,10 @@ import type { OwnersPort } from '../../clients/producers.ts';
 import type { BrokerConfig } from '../../config.ts';
 import { MessageReader } from '../../storing/message-reader.ts';
 import type { BrokerRole } from '../../storing/role.ts';
+import { findNamedMessage } from '../../storing/store-message.ts';
+import { topicOf } from './copies.ts';
 import { immunityMs } from './half-messages.ts';
-import { topicOf } from './message-key.ts';
-import type { Decision } from './transaction-counts.ts';
+import type { Decision } from './transaction-metrics.ts';
 import type { EndResult, Transactions } from './transactions.ts';
 
 type Table = typeof brokerRequests;
@@ -176,4 +181,34 @@ function requireInTime(
   const allowedMs = Math.max(immuneMs, config.transactionTimeOut);
   if (isAnswer || immuneMs === 0 || clock.wallMs() - Number(bornTimestamp) <= allowedMs) return;
   throw new Failure('IllegalOperation', 'Abort transaction message end: it took too long');
+}
+
+export function resumeHandlers(
+  parts: EndParts,
+): Pick<Handlers<Table>, 'RESUME_CHECK_HALF_MESSAGE'> {
+  return {
+    RESUME_CHECK_HALF_MESSAGE: async ({ header: { msgId = '' } }) => {
+      if (!parts.role.isMaster) {
+        throw new Failure('SlaveNotAvailable', `${refused(msgId)}: this broker is a slave`);
+      }
+      const message = requireHalf(parts.store, msgId);
+      const { promise: isSafe, resolve } = Promise.withResolvers<boolean>();
+      const result = parts.transactions.resume(message, resolve);
+      if (result === 'conflict') {
+        throw new Failure('IllegalOperation', `${refused(msgId)}: its transaction has ended`);
+      }
+      if (result === 'done' && (await isSafe)) return {};
+      throw new Failure('SystemBusy', `${refused(msgId)}: it cannot be stored now`);
+    },
+  };
+}
+
+function requireHalf(store: RecordStore, msgId: string): DecodedRecord {
+  const message = findNamedMessage(store, parseOffsetMessageId(msgId).logOffset);
+  if (message !== undefined && UNDECIDED_TOPICS.includes(message.topic)) return message;
+  throw new Failure('InternalError', `${refused(msgId)}: it is no message of a transaction`);
+}
+
+function refused(msgId: string): string {
+  return `Cannot ask again for message ${msgId}`;
 }

@@ -1,8 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { PROPERTY } from '../../../protocol/mod.ts';
-import { setRollTime } from './rolling.ts';
-import { outOf, readTimed, slotOf, type TimedMessage } from './timed-message.ts';
+import { outOf, readTimed, setRollTime, slotOf, type TimedMessage } from './timed-message.ts';
 
 const HOUR_MS = 3_600_000;
 

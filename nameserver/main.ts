@@ -23,13 +23,14 @@ import type { NameServerConfig } from './config.ts';
 import { configHandlers } from './config-handlers.ts';
 import { EXTERNAL_CODES } from './external-port.ts';
 import { KvConfig } from './kv-config.ts';
-import { type Liveness, Unregistrations, watchLiveness } from './liveness.ts';
+import { type Liveness, watchLiveness } from './liveness.ts';
 import { notifyMembers } from './member-notice.ts';
 import { type NameServerMeter, nameServerMeter, observe } from './metrics.ts';
 import type { NameServerParts } from './parts.ts';
 import { isReady, routeHandlers } from './route-handlers.ts';
 import { routeLimitsOf } from './route-memory.ts';
 import { type MinIdChange, Routes } from './routes.ts';
+import { Unregistrations } from './unregistrations.ts';
 
 /** Timeout for notices to the members of a group. Slower members are skipped. */
 const NOTICE_TIMEOUT_MS = 300;

@@ -2,8 +2,8 @@
 import type { Clock, Disk, Log } from '../runtime/mod.ts';
 import type { NameServerConfig } from './config.ts';
 import type { KvConfig } from './kv-config.ts';
-import type { Unregistrations } from './liveness.ts';
 import type { MinIdChange, Routes } from './routes.ts';
+import type { Unregistrations } from './unregistrations.ts';
 
 export interface NameServerParts {
   readonly clock: Clock;

@@ -137,5 +137,5 @@ docs: $(STAMP) website/$(STAMP) ## website/dist, the documentation site, with it
 image: $(STAMP) ## dist/image.tar, the image of all roles, without registry or container engine
 	@npm run image
 
-release: $(STAMP) ## dist/release: packages, image for amd64 and arm64, charts, bills of materials, checksums
+release: $(STAMP) ## dist/release: packages, image for amd64 and arm64, charts, OLM bundle, bills of materials, checksums
 	@npm run -s release

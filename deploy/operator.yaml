@@ -1,6 +1,6 @@
 # The operator for all namespaces: kubectl apply --server-side -f deploy/crds.yaml -f deploy/operator.yaml
 # Made by `npm run generate` from charts/gantry-operator: change that.
-# chart 8d2e5b2a0ef9d9ef
+# chart 15326122804dcfb2
 # text 7ac1df7e223cb4f1
 ---
 apiVersion: v1

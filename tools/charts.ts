@@ -1,7 +1,7 @@
 /**
- * Makes the generated parts of the charts, and `deploy/` from them: CRDs and the ClusterRoles of
- * their users, the rules of the operator's Roles, its alert rules and dashboards, the versions, the
- * schema of a cluster's values.
+ * Makes the generated parts of the charts, and `deploy/` from them: the ClusterRoles of people, the
+ * rules of the operator's Roles, its alert rules and dashboards, the versions, the schema of a cluster's
+ * values. The operator's chart has its CRDs through a symbolic link to `crds/`.
  */
 import { formatYaml } from '../config/yaml/mod.ts';
 import { definitions } from '../manifest/mod.ts';
@@ -18,7 +18,6 @@ import {
 import type { Source } from './architecture.ts';
 import { clusterValuesSchema } from './charts/cluster-values.ts';
 import { deployedOperator } from './charts/deploy.ts';
-import { bundleFiles } from './charts/olm.ts';
 import { peopleRoles } from './charts/people.ts';
 import { roleRules } from './charts/rules.ts';
 
@@ -27,7 +26,7 @@ const CLUSTER = 'charts/gantry-cluster';
 const RULES = `${OPERATOR}/files/rbac.yaml`;
 const DEPLOYED = 'deploy/operator.yaml';
 
-/** All generated files for the charts in `tree`, with `crds` as their CRDs. */
+/** All generated files for the charts in `tree`, with `crds` as the CRDs of `deploy/`. */
 export function chartFiles(
   tree: readonly Source[],
   crds: readonly Source[],
@@ -39,10 +38,6 @@ export function chartFiles(
     yaml(`${OPERATOR}/files/people/${name}.yaml`, role),
   );
   const made = [
-    ...crds.map(({ path, text }) => ({
-      path: path.replace(/^crds\//, `${OPERATOR}/files/crds/`),
-      text,
-    })),
     ...roles,
     yaml(RULES, rules),
     yaml(`${OPERATOR}/files/rules.yaml`, { groups: formatGroups(operatorRules) }),
@@ -68,7 +63,6 @@ export function chartFiles(
       text: [...crds, ...roles].map(({ text }) => `---\n${text}`).join(''),
     },
     { path: DEPLOYED, text: operator },
-    ...bundleFiles({ crds, rules, people, operator, version }),
   ];
 }
 

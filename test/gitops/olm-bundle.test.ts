@@ -1,18 +1,28 @@
-/** OLM's own validators on the bundle in `deploy/olm`; no API server runs. */
+/** OLM's own validators on the bundle of a release; no API server runs. */
+import { execFileSync } from 'node:child_process';
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, expect, test } from 'vitest';
-import { root } from '../../tools/tree.ts';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { ownVersion } from '../../command/mod.ts';
+import { packagedBundle } from '../../tools/release/files.ts';
+import { readTree } from '../../tools/tree.ts';
 import { Scratch } from '../processes/scratch.ts';
 import { ask } from './ask.ts';
 
-const BUNDLE = join(root, 'deploy/olm');
+const unpacked = new Scratch();
+const BUNDLE = join(unpacked.path, 'gantry-bundle');
 
 const complaints = (folder: string): Promise<readonly string[]> =>
   ask('olm-validate', [folder, '']);
 
-// Builds the program.
-beforeAll(() => complaints(BUNDLE), 1_200_000);
+beforeAll(async () => {
+  const input = packagedBundle(readTree(), ownVersion());
+  execFileSync('tar', ['-xzf', '-', '-C', unpacked.path], { input });
+  // Builds the program.
+  await complaints(BUNDLE);
+}, 1_200_000);
+
+afterAll(() => unpacked[Symbol.dispose]());
 
 test('they find nothing', async () => {
   expect(await complaints(BUNDLE)).toEqual([]);

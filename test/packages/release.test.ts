@@ -31,6 +31,7 @@ test('the checksums cover every other file, and are right', async () => {
   const names = [
     'gantry-V.cdx.json',
     'gantry-V.tgz',
+    'gantry-bundle-V.tgz',
     'gantry-client-V.tgz',
     'gantry-cluster-V.tgz',
     'gantry-image-V-amd64.cdx.json',

@@ -3,7 +3,8 @@ import { parse } from 'yaml';
 import { ownVersion } from '../../command/mod.ts';
 import { API_VERSIONS, kinds } from '../../manifest/mod.ts';
 import { operatorSchema } from '../../operator/options.ts';
-import { generated } from '../generate.ts';
+import { readTree } from '../tree.ts';
+import { bundleFiles } from './olm.ts';
 
 interface ServiceVersion {
   readonly metadata: { readonly annotations: Readonly<Record<string, string>> };
@@ -26,7 +27,7 @@ interface ServiceVersion {
   };
 }
 
-const files = await generated();
+const files = bundleFiles(readTree(), ownVersion());
 const file = files.find(({ path }) => path.endsWith('clusterserviceversion.yaml'));
 const { metadata, spec } = parse(file?.text ?? '') as ServiceVersion;
 

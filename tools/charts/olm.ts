@@ -1,5 +1,5 @@
 /**
- * `deploy/olm/`: the operator as a bundle of the Operator Lifecycle Manager. Its Deployment is the
+ * The operator as a bundle of the Operator Lifecycle Manager, for `make release`. Its Deployment is the
  * one of `deploy/operator.yaml`, with the namespaces that an OperatorGroup chooses; OLM makes the
  * account and grants it the rules.
  */
@@ -7,10 +7,11 @@ import { parseAllDocuments } from 'yaml';
 import { EARLIER_VERSIONS } from '../../command/mod.ts';
 import { formatYaml } from '../../config/yaml/mod.ts';
 import { API_VERSIONS, definitions, type KindName } from '../../manifest/mod.ts';
+import { type Resource, resources } from '../../operator/kube/mod.ts';
 import type { Source } from '../architecture.ts';
-import type { RoleRules } from './rules.ts';
+import { peopleRoles } from './people.ts';
+import { roleRules } from './rules.ts';
 
-const FOLDER = 'deploy/olm';
 const PACKAGE = 'gantry-operator';
 const CHANNEL = 'candidate';
 const ACCOUNT = PACKAGE;
@@ -18,29 +19,17 @@ const ACCOUNT = PACKAGE;
 /** OLM writes the chosen namespaces into this annotation of the pods; empty: all. */
 const NAMESPACES = 'olm.targetNamespaces';
 
-export interface BundleParts {
-  readonly crds: readonly Source[];
-  readonly rules: RoleRules;
-  /** ClusterRoles of people, by name. */
-  readonly people: Readonly<Record<string, object>>;
-  /** The text of `deploy/operator.yaml`. */
-  readonly operator: string;
-  readonly version: string;
-}
-
-export function bundleFiles(parts: BundleParts): Source[] {
-  const people = Object.entries(parts.people).map(([name, role]) =>
-    yaml(`manifests/gantry-${name}.clusterrole.yaml`, role),
-  );
+/** The files of the bundle, by their paths in it, from the generated files in `tree`. */
+export function bundleFiles(tree: readonly Source[], version: string): Source[] {
+  const operator = tree.find(({ path }) => path === 'deploy/operator.yaml')?.text ?? '';
+  const crds = tree.filter(({ path }) => path.startsWith('crds/'));
+  const people = Object.entries(peopleRoles(Object.values(definitions)));
   return [
-    yaml('manifests/gantry-operator.clusterserviceversion.yaml', serviceVersion(parts)),
-    ...parts.crds.map(({ path, text }) => ({
-      path: path.replace(/^crds\//, `${FOLDER}/manifests/`),
-      text,
-    })),
-    ...people,
+    yaml('manifests/gantry-operator.clusterserviceversion.yaml', serviceVersion(operator, version)),
+    ...crds.map(({ path, text }) => ({ path: path.replace('crds/', 'manifests/'), text })),
+    ...people.map(([name, role]) => yaml(`manifests/gantry-${name}.clusterrole.yaml`, role)),
     yaml('metadata/annotations.yaml', { annotations: BUNDLE }),
-    { path: `${FOLDER}/Dockerfile`, text: dockerfile() },
+    { path: 'Dockerfile', text: dockerfile() },
   ];
 }
 
@@ -66,7 +55,8 @@ function dockerfile(): string {
   ].join('\n');
 }
 
-function serviceVersion({ rules, operator, version }: BundleParts): object {
+function serviceVersion(operator: string, version: string): object {
+  const rules = roleRules(Object.values<Resource>(resources));
   const { name, image, spec } = deploymentIn(operator);
   return {
     apiVersion: 'operators.coreos.com/v1alpha1',
@@ -174,7 +164,7 @@ interface Deployment {
 function deploymentIn(text: string) {
   const objects = parseAllDocuments(text).map((document) => document.toJS() as Deployment);
   const found = objects.find(({ kind }) => kind === 'Deployment');
-  if (found === undefined) throw new Error('Cannot make deploy/olm: there is no Deployment');
+  if (found === undefined) throw new Error('Cannot make the bundle: there is no Deployment');
   const { metadata, spec } = found;
   const { template } = spec;
   const [container] = template.spec.containers;
@@ -196,9 +186,9 @@ function deploymentIn(text: string) {
   };
 }
 
-const NOTICE = 'Made by `npm run generate`: see tools/charts/olm.ts.';
+const NOTICE = 'Made by `make release`: see tools/charts/olm.ts.';
 
 function yaml(path: string, value: unknown): Source {
   const text = formatYaml(value, { lineWidth: 0 });
-  return { path: `${FOLDER}/${path}`, text: `# ${NOTICE}\n${text}` };
+  return { path, text: `# ${NOTICE}\n${text}` };
 }

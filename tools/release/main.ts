@@ -7,7 +7,7 @@ import { BILL_OF_MATERIALS } from '../shipped/bill-of-materials.ts';
 import { manifestIn } from '../shipped/packages.ts';
 import { readTree, root } from '../tree.ts';
 import { Apt } from './debian.ts';
-import { checksums, packagedCharts } from './files.ts';
+import { checksums, packagedBundle, packagedCharts } from './files.ts';
 import { releaseImage } from './image.ts';
 
 const dist = join(root, 'dist');
@@ -22,7 +22,9 @@ async function writeRelease(folder: string, scratch: string): Promise<void> {
     execFileSync('npm', ['pack', '--silent', '--pack-destination', folder, source], { cwd: root });
   }
   write(`gantry-${version}.cdx.json`, readFileSync(join(dist, BILL_OF_MATERIALS)));
-  for (const [chart, bytes] of packagedCharts(readTree())) write(`${chart}-${version}.tgz`, bytes);
+  const tree = readTree();
+  for (const [chart, bytes] of packagedCharts(tree)) write(`${chart}-${version}.tgz`, bytes);
+  write(`gantry-bundle-${version}.tgz`, packagedBundle(tree, version));
   const images = [
     await releaseImage('amd64', apt, join(scratch, 'amd64')),
     await releaseImage('arm64', apt, join(scratch, 'arm64')),

@@ -7,8 +7,9 @@ import { link, written } from '../image/contents.ts';
 import { readArchive } from '../image/fixtures/read-archive.ts';
 import { writeEntries } from '../image/stage.ts';
 import { readLock } from '../shipped/packages.ts';
+import { readTree } from '../tree.ts';
 import { libraryEntries } from './debian.ts';
-import { checksums, packagedCharts } from './files.ts';
+import { checksums, packagedBundle, packagedCharts } from './files.ts';
 import { addOnsFor, requireArchitecture, requireIntegrity } from './image.ts';
 
 test('a chart is packaged with its own files, in a folder of its name', () => {
@@ -27,6 +28,22 @@ test('a chart is packaged with its own files, in a folder of its name', () => {
     ['a/Chart.yaml', 'charts/a/Chart.yaml'],
     ['a/templates/x.yaml', 'charts/a/templates/x.yaml'],
   ]);
+});
+
+test("the operator's chart and its bundle are packaged with every CRD", () => {
+  const tree = readTree();
+  const crds = tree.filter(({ path }) => path.startsWith('crds/'));
+  expect(crds).toHaveLength(9);
+  const packages = {
+    'gantry-operator/files/crds/': packagedCharts(tree).get('gantry-operator') ?? '',
+    'gantry-bundle/manifests/': packagedBundle(tree, '1.2.3'),
+  };
+  for (const [folder, archive] of Object.entries(packages)) {
+    const files = new Map(readArchive(gunzipSync(archive)).map((file) => [file.path, file.bytes]));
+    for (const { path, text } of crds) {
+      expect(String(files.get(path.replace('crds/', folder)))).toBe(text);
+    }
+  }
 });
 
 test('checksums have the format of sha256sum, in the order of the names', () => {

@@ -1,4 +1,5 @@
 /** The objects that Helm renders from the charts, before anything is installed. */
+import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
@@ -9,6 +10,7 @@ import { formatGroups, operatorRules } from '../../../operator/monitoring/mod.ts
 import { deployedOperator } from '../../../tools/charts/deploy.ts';
 import { operatorChart } from '../../../tools/charts.ts';
 import { readTree, root } from '../../../tools/tree.ts';
+import { Scratch } from '../../processes/scratch.ts';
 import { PROGRAMS, run } from '../api-server.ts';
 
 const OPERATOR = join(root, 'charts/gantry-operator');
@@ -167,6 +169,12 @@ describe('the operator', () => {
     const without = kindsOf(await render(OPERATOR, ...set('crds.create=false')));
     expect(without).not.toContain('CustomResourceDefinition');
     expect(without).not.toContain('ClusterRole');
+  });
+
+  test('is refused if its copy has lost the link to the CRDs', async () => {
+    using scratch = new Scratch();
+    cpSync(OPERATOR, scratch.path, { recursive: true, filter: (path) => !path.endsWith('/crds') });
+    await expect(render(scratch.path)).rejects.toThrow('files/crds has no CRDs');
   });
 
   test('changes single alerts, and leaves the others as they are', async () => {

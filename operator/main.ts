@@ -12,10 +12,11 @@ import {
 } from '../metrics/mod.ts';
 import { type Address, formatAddress, type Runtime, uuid } from '../runtime/mod.ts';
 import { liveAccess } from './admin/mod.ts';
-import { brokerSetReconciler } from './brokerset/reconciler.ts';
 import { clusterReconciler } from './cluster/reconciler.ts';
-import { consumerGroupReconciler } from './consumergroup/reconciler.ts';
-import { controllerReconciler } from './controller/reconciler.ts';
+import { consumerGroupReconciler } from './entities/consumergroup/reconciler.ts';
+import { tenantReconciler } from './entities/tenant/reconciler.ts';
+import { topicReconciler } from './entities/topic/reconciler.ts';
+import { userReconciler } from './entities/user/reconciler.ts';
 import { asAccepted, guarded } from './guard/guard.ts';
 import { ApiServer } from './kube/api/api-server.ts';
 import { httpTransport } from './kube/api/transport.ts';
@@ -26,12 +27,11 @@ import { findLabelSelector } from './kube/objects/label-selector.ts';
 import { scopeMark } from './kube/reconciling/ownership.ts';
 import { Reconcilers } from './kube/reconciling/reconcilers.ts';
 import { operatorMeter, timeCalls } from './metrics.ts';
-import { nameServerReconciler } from './nameserver/reconciler.ts';
 import type { OperatorConfig } from './options.ts';
-import { proxyReconciler } from './proxy/reconciler.ts';
-import { tenantReconciler } from './tenant/reconciler.ts';
-import { topicReconciler } from './topic/reconciler.ts';
-import { userReconciler } from './user/reconciler.ts';
+import { brokerSetReconciler } from './workloads/brokerset/reconciler.ts';
+import { controllerReconciler } from './workloads/controller/reconciler.ts';
+import { nameServerReconciler } from './workloads/nameserver/reconciler.ts';
+import { proxyReconciler } from './workloads/proxy/reconciler.ts';
 
 export interface RoleKeys {
   readonly broker: KeyTable;

@@ -2,13 +2,13 @@
 import { beforeEach, describe, expect, test } from 'vitest';
 import { API_VERSION, type Deployment, type KeyTable, keyTable } from '../manifest/mod.ts';
 import { KubeContext } from '../test/fakes/operator/kube-context.ts';
-import { brokerSetReconciler } from './brokerset/reconciler.ts';
 import { liveChild } from './cluster/components.ts';
 import { clusterReconciler } from './cluster/reconciler.ts';
-import { controllerReconciler } from './controller/reconciler.ts';
 import { KubeError, type KubeObject, resources } from './kube/mod.ts';
-import { nameServerReconciler } from './nameserver/reconciler.ts';
-import { proxyReconciler } from './proxy/reconciler.ts';
+import { brokerSetReconciler } from './workloads/brokerset/reconciler.ts';
+import { controllerReconciler } from './workloads/controller/reconciler.ts';
+import { nameServerReconciler } from './workloads/nameserver/reconciler.ts';
+import { proxyReconciler } from './workloads/proxy/reconciler.ts';
 
 const keys: KeyTable = {
   ...keyTable({ role: 'any', options: {}, elsewhere: { ignored: [], refused: {} } }),

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { TEAMS, teamObject } from '../test/tenants/team-objects.ts';
 import { TenantWorld } from '../test/tenants/tenant-world.ts';
-import { consumerGroupReconciler } from './consumergroup/reconciler.ts';
+import { consumerGroupReconciler } from './entities/consumergroup/reconciler.ts';
+import { tenantReconciler } from './entities/tenant/reconciler.ts';
+import { topicReconciler } from './entities/topic/reconciler.ts';
+import { userReconciler } from './entities/user/reconciler.ts';
 import { KubeError, keyText, resources } from './kube/mod.ts';
-import { tenantReconciler } from './tenant/reconciler.ts';
-import { topicReconciler } from './topic/reconciler.ts';
-import { userReconciler } from './user/reconciler.ts';
 
 const RECONCILERS = {
   User: userReconciler(),

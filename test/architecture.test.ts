@@ -146,9 +146,9 @@ describe('the check finds', () => {
     ],
     [
       'a neighbour inside a component',
-      'operator/nameserver/a.ts',
+      'operator/workloads/nameserver/a.ts',
       "import { a } from '../brokerset/plan.ts';",
-      'operator/nameserver/a.ts imports operator/brokerset, which is not below operator/nameserver',
+      'operator/workloads/nameserver/a.ts imports operator/workloads/brokerset, which is not below operator/workloads/nameserver',
     ],
     [
       'what brings the parts together in one of them',
@@ -182,9 +182,9 @@ describe('the check finds', () => {
     ],
     [
       'fixtures in what is shipped',
-      'operator/brokerset/a.ts',
+      'operator/workloads/brokerset/a.ts',
       "import { a } from './fixtures/observed.ts';",
-      'operator/brokerset/a.ts imports operator/brokerset/fixtures/observed.ts, which is for tests',
+      'operator/workloads/brokerset/a.ts imports operator/workloads/brokerset/fixtures/observed.ts, which is for tests',
     ],
     [
       'the machine',
@@ -237,7 +237,11 @@ describe('the check lets through', () => {
   test.each([
     ['a door below', 'broker/send/a.ts', "import { a } from '../../store/mod.ts';"],
     ['a door of a part', 'cli/a.ts', "import { a } from '../runtime/node/mod.ts';"],
-    ['a part below', 'operator/brokerset/scaling/a.ts', "import { a } from '../../kube/a.ts';"],
+    [
+      'a part below',
+      'operator/workloads/brokerset/scaling/a.ts',
+      "import { a } from '../../kube/a.ts';",
+    ],
     ['a part in what brings them together', 'operator/main.ts', "import { a } from './kube/a.ts';"],
     ['a fixture in a test', 'operator/a.test.ts', "import { a } from './fixtures/a.ts';"],
     [

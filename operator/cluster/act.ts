@@ -14,8 +14,8 @@ import {
   type Resource,
   resources,
 } from '../kube/mod.ts';
-import { setFinalizer } from '../workload/deletion.ts';
-import { findApiProblem } from '../workload/refusals.ts';
+import { setFinalizer } from '../workloads/core/deletion.ts';
+import { findApiProblem } from '../workloads/core/refusals.ts';
 import type { LiveChild } from './components.ts';
 import { keepScale } from './kept-scale.ts';
 import { type ClusterAction, childName, type Stalled, shownChild } from './plan.ts';

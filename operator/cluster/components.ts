@@ -11,10 +11,10 @@ import {
   type SecuritySpec,
   type StalledReason,
 } from '../../manifest/mod.ts';
-import { backupsOfComponent, type SetBackups } from '../backup/summary.ts';
 import { type Condition, controllerOf, type KubeObject } from '../kube/mod.ts';
-import type { Release } from '../workload/release.ts';
-import type { RenderedBy } from '../workload/rendered-by.ts';
+import { backupsOfComponent, type SetBackups } from '../workloads/backup/summary.ts';
+import type { Release } from '../workloads/core/release.ts';
+import type { RenderedBy } from '../workloads/core/rendered-by.ts';
 import { type Problem, problemsOf } from './problems.ts';
 
 /** The security fields as stored in the API server. If the CRD is older, defaults may be missing. */

@@ -3,7 +3,7 @@ import { beforeEach, expect, test } from 'vitest';
 import type { ClusterStatus } from '../../manifest/mod.ts';
 import { KubeContext } from '../../test/fakes/operator/kube-context.ts';
 import { KubeError, type KubeObject, type Resource, resources } from '../kube/mod.ts';
-import { findSecret } from '../secrets/secret.ts';
+import { findSecret } from '../security/secret.ts';
 import { clusterReconciler } from './reconciler.ts';
 
 const reconciler = clusterReconciler({ pauseMs: 0, isSupervised: false, window: '' });

@@ -14,8 +14,8 @@ import {
 } from '../../manifest/mod.ts';
 import { type Address, formatAddress } from '../../runtime/mod.ts';
 import { applyChild, type Context, type KubeObject, resources, sweep } from '../kube/mod.ts';
-import { findApiProblem } from '../workload/refusals.ts';
-import { findLoadBalancer, type LiveService } from '../workload/services.ts';
+import { findApiProblem } from '../workloads/core/refusals.ts';
+import { findLoadBalancer, type LiveService } from '../workloads/core/services.ts';
 import { externalTargets, type LiveSet, type Targets } from './external-targets.ts';
 import type { Stalled } from './plan.ts';
 

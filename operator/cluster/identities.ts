@@ -4,7 +4,7 @@
  * its calls (`security-steps.ts`). A server that has the identity keeps it with every version. Pure.
  */
 import { type RocketMQCluster, serversSignIn } from '../../manifest/mod.ts';
-import { isOldRelease, type Release } from '../workload/release.ts';
+import { isOldRelease, type Release } from '../workloads/core/release.ts';
 import type { LiveChild } from './components.ts';
 
 export interface Identities {

@@ -27,8 +27,8 @@ import {
   type RuleFacts,
   unusedTunings,
 } from '../monitoring/mod.ts';
-import type { ServedKinds } from '../workload/served-kinds.ts';
-import { applyAll } from '../workload/stages.ts';
+import type { ServedKinds } from '../workloads/core/served-kinds.ts';
+import { applyAll } from '../workloads/core/stages.ts';
 
 export type MonitoringCondition = StatedCondition & { readonly type: 'MonitoringApplied' };
 

@@ -16,7 +16,7 @@ import {
   type RocketMQCluster,
   type StalledReason,
 } from '../../manifest/mod.ts';
-import type { Release } from '../workload/release.ts';
+import type { Release } from '../workloads/core/release.ts';
 import type { LiveChild } from './components.ts';
 import { type Identities, waitsForIdentity } from './identities.ts';
 import { findSecurityPatch, isLeavingSet } from './leaving-sets.ts';

@@ -12,10 +12,7 @@ import {
   readObject,
   withSafeDefaults,
 } from '../../manifest/mod.ts';
-import { FOLLOW_CLAIMS, labelClaims } from '../claims/cluster-label.ts';
-import { findSetsLeftOut } from '../claims/unused.ts';
-import { type KeptDashboard, keepDashboard } from '../dashboard/dashboard.ts';
-import { managedFollows } from '../dashboard/managed.ts';
+import { followTenants } from '../entities/core/tenancy.ts';
 import {
   type Context,
   type KubeObject,
@@ -24,12 +21,11 @@ import {
   resources,
   writeStatus,
 } from '../kube/mod.ts';
-import { type OwnedSet, withFollowedSets } from '../site/followed-sets.ts';
-import { keepSite, reportSite, SITE_POLL_MS } from '../site/keep-site.ts';
-import { followTenants } from '../topics-and-groups/tenancy.ts';
-import { hasFinalizer } from '../workload/deletion.ts';
-import { outcomeOf } from '../workload/reconciler.ts';
-import { ServedKinds } from '../workload/served-kinds.ts';
+import { FOLLOW_CLAIMS, labelClaims } from '../workloads/claims/cluster-label.ts';
+import { findSetsLeftOut } from '../workloads/claims/unused.ts';
+import { hasFinalizer } from '../workloads/core/deletion.ts';
+import { outcomeOf } from '../workloads/core/reconciler.ts';
+import { ServedKinds } from '../workloads/core/served-kinds.ts';
 import { type ActionResults, act } from './act.ts';
 import {
   isOrphan,
@@ -40,15 +36,24 @@ import {
   notYetObserved,
   scaleField,
 } from './components.ts';
+import { type KeptDashboard, keepDashboard } from './dashboard/dashboard.ts';
+import { managedFollows } from './dashboard/managed.ts';
 import { type Exposure, expose } from './external.ts';
 import { withHeldListeners } from './held-listeners.ts';
 import { applyMonitoring, type MonitoringCondition } from './monitoring.ts';
 import { childName, type Observed, planCluster, shownChild } from './plan.ts';
-import { type Security, secure } from './security.ts';
+import { type Security, secure } from './security/security.ts';
+import { type OwnedSet, withFollowedSets } from './site/followed-sets.ts';
+import { keepSite, reportSite, SITE_POLL_MS } from './site/keep-site.ts';
 import { clusterStatus } from './status.ts';
-import { type TemplateRollout, templateRolloutOf } from './template-rollout.ts';
-import { type LiveCluster, type TurnOptions, type Wait, waitForTurn } from './upgrade-order.ts';
-import { describeReleases } from './upgrade-progress.ts';
+import { type TemplateRollout, templateRolloutOf } from './upgrades/template-rollout.ts';
+import {
+  type LiveCluster,
+  type TurnOptions,
+  type Wait,
+  waitForTurn,
+} from './upgrades/upgrade-order.ts';
+import { describeReleases } from './upgrades/upgrade-progress.ts';
 
 type Read = ReturnType<typeof readObject<'RocketMQCluster'>>;
 

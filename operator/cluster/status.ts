@@ -10,12 +10,11 @@ import {
   type ReasonOf,
   type StatedCondition,
 } from '../../manifest/mod.ts';
-import { clusterBackupConditions, clusterBackupStatus } from '../backup/summary.ts';
 import { stampConditions } from '../kube/mod.ts';
-import { neededActions } from '../site/needed-actions.ts';
-import { siteConditions } from '../site/status.ts';
-import type { Release } from '../workload/release.ts';
-import { stalledPhase } from '../workload/status.ts';
+import { clusterBackupConditions, clusterBackupStatus } from '../workloads/backup/summary.ts';
+import type { Release } from '../workloads/core/release.ts';
+import { stalledPhase } from '../workloads/core/status.ts';
+import { neededActions } from '../workloads/site/needed-actions.ts';
 import type { LiveChild, Work } from './components.ts';
 import type { Exposure } from './external.ts';
 import { type MonitoringCondition, NOT_CHECKED } from './monitoring.ts';
@@ -28,10 +27,11 @@ import {
   wantedChildren,
 } from './plan.ts';
 import { dueMessages, type Problem, problemsOf } from './problems.ts';
-import type { Security } from './security.ts';
-import { PORTS_NOT_CHECKED } from './server-ports.ts';
-import type { Wait } from './upgrade-order.ts';
-import { upgradeOf } from './upgrade-progress.ts';
+import type { Security } from './security/security.ts';
+import { PORTS_NOT_CHECKED } from './security/server-ports.ts';
+import { siteConditions } from './site/status.ts';
+import type { Wait } from './upgrades/upgrade-order.ts';
+import { upgradeOf } from './upgrades/upgrade-progress.ts';
 
 export interface StatusFacts {
   readonly observed: Observed;

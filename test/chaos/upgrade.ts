@@ -1,7 +1,7 @@
 /**
  * One broker with `replicas: 1, durability: Async` becomes `replicas: 3, durability: Quorum`, under
  * load and on starved servers; then its master fails. The steps and their order are the operator's:
- * `operator/brokerset/scaling/replicas.ts` and `operator/brokerset/broker-conf.ts`.
+ * `operator/workloads/brokerset/scaling/replicas.ts` and `operator/workloads/brokerset/broker-conf.ts`.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { brokerRequests } from '../../protocol/mod.ts';

@@ -1,7 +1,7 @@
 /**
  * Polls until a condition is true. The limit ends a hang, and says nothing about speed. The operator's
  * speed is checked in simulated time: `operator/kube/reconciling/reconcilers.test.ts` and
- * `operator/brokerset/scaling/speed.gate.test.ts`.
+ * `operator/workloads/brokerset/scaling/speed.gate.test.ts`.
  */
 import { availableParallelism, loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';

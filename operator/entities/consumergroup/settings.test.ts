@@ -1,0 +1,93 @@
+import { expect, test } from 'vitest';
+import { readObject } from '../../../manifest/mod.ts';
+import { differences, settingsOf } from './settings.ts';
+
+function withSpec(spec: object) {
+  const read = readObject('ConsumerGroup', {
+    apiVersion: 'gantrymq.io/v1alpha1',
+    kind: 'ConsumerGroup',
+    metadata: { name: 'billing' },
+    spec: { clusterRef: { name: 'shop' }, ...spec },
+  });
+  if (!('manifest' in read)) throw new Error(read.message);
+  return settingsOf(read.manifest);
+}
+
+const withRetry = (retry: object) => withSpec({ retry });
+const wanted = withRetry({ maxTimes: 3 });
+
+test('a group has the settings of its spec, and otherwise the defaults of RocketMQ', () => {
+  expect(wanted).toEqual({
+    group: 'billing',
+    consumeEnabled: true,
+    consumeBroadcast: true,
+    consumeOrderly: false,
+    retryTimesMax: 3,
+    retryQueues: 1,
+  });
+});
+
+test('every setting that differs is named by its field', () => {
+  expect(differences(wanted, wanted)).toEqual([]);
+  const other = {
+    group: 'billing',
+    consumeEnabled: false,
+    consumeBroadcast: false,
+    consumeOrderly: true,
+    retryTimesMax: 16,
+    retryQueues: 2,
+  };
+  expect(differences(wanted, other)).toEqual([
+    'consume.enabled is false, wanted true',
+    'consume.broadcast is false, wanted true',
+    'consume.orderly is true, wanted false',
+    'retry.maxTimes is 16, wanted 3',
+    'retry.queues is 2, wanted 1',
+  ]);
+});
+
+test.each([
+  [{ delays: ['1s', '1m'] }, '1000, 60000 ms'],
+  [{ exponential: { max: '1m' } }, '5000 ms, times 2 up to 60000 ms'],
+])('the pauses %j are compared only if the spec has them', (retry, shown) => {
+  expect(differences(withRetry(retry), withRetry({}))).toEqual([
+    `the pause before retries is the default, wanted ${shown}`,
+  ]);
+  expect(differences(withRetry({}), withRetry(retry))).toEqual([]);
+});
+
+test('two kinds of pauses, and absurdly long ones, are refused', () => {
+  expect(() => withRetry({ delays: ['1s'], exponential: {} })).toThrow('not both');
+  expect(() => withRetry({ delays: ['99999999999999999999h'] })).toThrow('a duration such as');
+});
+
+test('attributes are compared by their meaning, and only if the spec has them', () => {
+  const lite = withSpec({ lite: { topic: 'chats' } });
+  const having = (attributes: Record<string, string>) => ({ ...lite, attributes });
+  const drifted = having({ 'lite.sub.wildcard': 'false', 'priority.factor': '5' });
+  expect(differences(lite, having({ 'lite.bind.topic': 'chats' }))).toEqual([]);
+  expect(differences(lite, drifted)).toEqual([
+    'lite.bind.topic is not set, wanted chats',
+    'lite.sub.wildcard is true, wanted false',
+  ]);
+  expect(differences(withSpec({ priorityFactor: 90 }), drifted)).toEqual([
+    'priority.factor is 5, wanted 90',
+  ]);
+  expect(differences(withSpec({}), drifted)).toEqual([]);
+});
+
+test.each([
+  [{ exclusive: true, wildcard: true }, 'not both'],
+  [{ resetOnTakeover: true }, 'needs `exclusive`'],
+])('the lite settings %j are refused', (lite, reason) => {
+  expect(() => withSpec({ lite: { topic: 'chats', ...lite } })).toThrow(reason);
+});
+
+test.each([
+  [{ timeout: '500ms' }, {}, '1s to 24h'],
+  [{ timeout: '25h' }, {}, '1s to 24h'],
+  [{}, { lite: { topic: 'chats' } }, 'cannot have a canary'],
+])('a canary with %j is refused beside %j', (more, rest, reason) => {
+  const canary = { messages: 'a = 1', consumers: 'new', ...more };
+  expect(() => withSpec({ canary, ...rest })).toThrow(reason);
+});

@@ -1,0 +1,107 @@
+/**
+ * Observes the facts that only topics need: the contents of queues that will be removed, and the
+ * topic's state on the broker groups that it will leave.
+ */
+import type { Topic, TopicStatus } from '../../../manifest/mod.ts';
+import type { Found, TopicContents, TopicSettings } from '../../admin/mod.ts';
+import type { Context } from '../../kube/mod.ts';
+import type { GroupPlace } from '../core/cluster-view.ts';
+import type { LiveEntity } from '../core/kind.ts';
+import type { BrokerView, Seen } from '../core/observe.ts';
+import { DELETION_WAIT_MS } from '../core/removal.ts';
+import { whyForeign } from '../core/scope.ts';
+import { type LeavingBroker, type LeavingPlan, NOTHING_LEFT, planLeaving } from './leaving.ts';
+import { settingsOf } from './settings.ts';
+import { planShrink, type Shrink, shrinking } from './shrink.ts';
+
+export interface LiveTopic extends LiveEntity {
+  readonly status?: LiveEntity['status'] &
+    Partial<Pick<TopicStatus, 'shrink' | 'leaving' | 'brokerStatus' | 'awaitedGroups'>>;
+}
+
+export interface Removals {
+  readonly shrink: Shrink;
+  readonly leaving: LeavingPlan;
+}
+
+export async function observeRemovals(
+  object: LiveTopic,
+  topic: Topic,
+  seen: Seen<TopicSettings>,
+  context: Context,
+): Promise<Removals> {
+  const wanted = settingsOf(topic);
+  const { brokers } = seen.observed;
+  const { shrink: shrunk, leaving: before = [] } = object.status ?? {};
+  const leavers = await askAll(leavingPlaces(object, topic, seen), wanted.topic, context);
+  // Every broker is queried, because any of them may know further consumer groups of the topic.
+  const isAsking =
+    shrinking(brokers, wanted).length > 0 || leavers.some(({ found }) => found !== 'none');
+  const contents = isAsking
+    ? await contentsOf([...brokers, ...leavers], wanted.topic, context)
+    : new Map();
+  const isShown = (group: string) => whyForeign(seen.scope, group) === undefined;
+  const nowMs = context.clock.wallMs();
+  const { deletionPolicy } = topic.spec;
+  return {
+    shrink: planShrink({ wanted, brokers, contents, before: shrunk, nowMs, isShown }),
+    leaving: isManaging(seen, deletionPolicy === 'Retain' ? DELETION_WAIT_MS : 0)
+      ? planLeaving({ deletionPolicy, wanted, brokers: leavers, contents, before, nowMs, isShown })
+      : { ...NOTHING_LEFT, status: before },
+  };
+}
+
+/** Broker groups that have the topic and belong to sets that the spec no longer names. */
+export function leavingPlaces(
+  object: LiveTopic,
+  { spec: { brokerSets } }: Topic,
+  { cluster }: Pick<Seen<TopicSettings>, 'cluster'>,
+): readonly GroupPlace[] {
+  if (brokerSets.length === 0) return [];
+  const listed = listedGroups(object);
+  return cluster.groups.filter(
+    ({ set, group }) => listed.includes(group) && !brokerSets.includes(set),
+  );
+}
+
+export function listedGroups({ status }: LiveTopic): readonly string[] {
+  const { brokerStatus = [], leaving = [] } = status ?? {};
+  return [...brokerStatus, ...leaving].map(({ name }) => name);
+}
+
+/** Whether the object may change the topic on brokers. After a deletion it may for `graceMs`. */
+export function isManaging({ observed, scope }: Seen<TopicSettings>, graceMs = 0): boolean {
+  const { cluster, olderDuplicate, deletedForMs, isManaged, isClaimed } = observed;
+  if (scope.isUnknown || (observed.unusable ?? observed.awaited) !== undefined) return false;
+  const isOver = deletedForMs !== undefined && Math.max(deletedForMs, 0) >= graceMs;
+  return (
+    olderDuplicate === undefined && !isOver && isManaged && isClaimed && cluster.state === 'there'
+  );
+}
+
+function askAll(
+  places: readonly GroupPlace[],
+  topic: string,
+  { access, signal }: Context,
+): Promise<LeavingBroker[]> {
+  return Promise.all(
+    places.map(async ({ group, address, isServing }) => {
+      const found = address && (await access.findTopic(address, topic, signal));
+      return { group, address, isServing, found: found || undefined };
+    }),
+  );
+}
+
+export async function contentsOf(
+  brokers: readonly BrokerView<TopicSettings>[],
+  topic: string,
+  { access, signal }: Context,
+): Promise<ReadonlyMap<string, Found<TopicContents>>> {
+  const contents = await Promise.all(
+    brokers.map(async ({ group, address }): Promise<[string, Found<TopicContents>]> => {
+      if (address === undefined) return [group, undefined];
+      return [group, await access.findTopicContents(address, topic, signal)];
+    }),
+  );
+  return new Map(contents);
+}

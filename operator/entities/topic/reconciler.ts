@@ -1,0 +1,103 @@
+/** `Topic`: the same topic, with the same settings, on every broker group of its cluster. */
+import { finalizers, readObject, type Topic, topicName } from '../../../manifest/mod.ts';
+import { AssertionError } from '../../../runtime/mod.ts';
+import type { TopicSettings } from '../../admin/mod.ts';
+import { type Reconciler, resources } from '../../kube/mod.ts';
+import { act } from '../core/act.ts';
+import type { ClusterView, GroupPlace } from '../core/cluster-view.ts';
+import { NO_GRANTS, withGrants } from '../core/grants.ts';
+import { type EntityKind, isClaimed } from '../core/kind.ts';
+import type { Wanted } from '../core/observe.ts';
+import { type EntityPass, entityReconciler, type Synced } from '../core/reconciler.ts';
+import { type Scope, whyForeign } from '../core/scope.ts';
+import { withRefusals } from '../core/status.ts';
+import { afterGrants, keepGrants } from './grants.ts';
+import { NOTHING_LEFT } from './leaving.ts';
+import { type LiveTopic, leavingPlaces, observeRemovals, type Removals } from './observe.ts';
+import { planTopic } from './plan.ts';
+import { Readers } from './readers.ts';
+import { reportRemovals } from './report.ts';
+import { topicStatus } from './status.ts';
+import { withUnread } from './unread.ts';
+
+const AWAITED_POLL_MS = 30_000;
+
+const kind: EntityKind<TopicSettings> = {
+  noun: 'topic',
+  resource: resources.topics,
+  finalizer: finalizers.topic.name,
+  claimField: 'topicName',
+  find: (access, { address, name, signal }) => access.findTopic(address, name, signal),
+  put: (access, { address, signal }, settings) => access.putTopic(address, settings, signal),
+  remove: (access, { address, name, signal }) => access.removeTopic(address, name, signal),
+  forget: (access, { address, name, signal }, clusterName) =>
+    access.forgetTopic(address, { topic: name, clusterName }, signal),
+  describeLoss: async (access, { address, name, signal }) => {
+    const found = await access.findTopicContents(address, name, signal);
+    if (typeof found !== 'object') return undefined;
+    const sizes = found.queues.map(({ offsetMin, offsetMax }) => offsetMax - offsetMin);
+    return `${sizes.reduce((sum, size) => sum + size, 0)} messages`;
+  },
+};
+
+export function topicReconciler(): Reconciler<LiveTopic> {
+  return entityReconciler(kind, {
+    read: (object) => readObject('Topic', object),
+    wanted: wantedOf,
+    sync,
+  });
+}
+
+async function sync(
+  pass: EntityPass<Topic, TopicSettings, LiveTopic>,
+): Promise<Synced<TopicSettings>> {
+  const { object, manifest: topic, context } = pass;
+  const name = topic ? topicName(topic) : object.metadata.name;
+  const seen = await withUnread(object, name, pass.seen, context);
+  const removals = topic
+    ? await observeRemovals(object, topic, seen, context)
+    : unknownRemovals(object);
+  const planned = planTopic(seen.observed, removals);
+  const readers = new Readers(object, seen);
+  const acting = {
+    kind: { ...kind, put: readers.put },
+    object,
+    name,
+    cluster: seen.cluster,
+    context,
+  };
+  const grants = topic ? await keepGrants(topic, seen, planned, context) : NO_GRANTS;
+  const plan = afterGrants(planned, seen, grants);
+  const refusals = await act(acting, plan.actions);
+  await readers.copyFromReturned(name, context);
+  const { awaited } = readers;
+  const said = { ...plan, ...withGrants(withRefusals(plan, refusals), grants) };
+  const facts = { object, name, seen, isClaimed: isClaimed(object, kind) };
+  const requeueAfterMs = said.requeueAfterMs ?? (awaited.length > 0 ? AWAITED_POLL_MS : undefined);
+  return {
+    said: { ...said, ...(requeueAfterMs !== undefined && { requeueAfterMs }) },
+    status: topicStatus(facts, said, awaited),
+    afterStatus: () => reportRemovals(facts, said, context),
+  };
+}
+
+function wantedOf(topic: Topic, object: LiveTopic): Wanted {
+  const { clusterRef, brokerSets, deletionPolicy } = topic.spec;
+  const left = (cluster: ClusterView): readonly GroupPlace[] =>
+    leavingPlaces(object, topic, { cluster });
+  const name = topicName(topic);
+  const endsAccess = (topic.spec.grants ?? []).length > 0;
+  const whyOutside = (scope: Scope) => whyForeign(scope, name);
+  return { name, clusterRef, brokerSets, deletionPolicy, endsAccess, left, whyOutside };
+}
+
+/** The removal plans for an invalid spec. They are placeholders, because no broker is queried. */
+function unknownRemovals({ status }: LiveTopic): Removals {
+  const settingsFor = (): never => {
+    throw new AssertionError('Expected a valid spec, to compare a broker with');
+  };
+  return {
+    shrink: { status: undefined, settingsFor },
+    leaving: { ...NOTHING_LEFT, status: status?.leaving ?? [] },
+  };
+}

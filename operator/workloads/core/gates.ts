@@ -1,0 +1,26 @@
+/**
+ * Gates: named conditions that a disruptive step waits for. The status lists every gate that blocks
+ * the step and what the gate waits for. A person may skip a gate by its name.
+ */
+import { annotations, type Gate, gates } from '../../../manifest/mod.ts';
+
+export interface HeldGate {
+  readonly gate: Gate;
+  readonly message: string;
+}
+
+export function pauseGates(isPaused: boolean): HeldGate[] {
+  if (!isPaused) return [];
+  return [{ gate: 'NotPaused', message: `the annotation ${annotations.paused.name} is set` }];
+}
+
+export function skippedGates(
+  written: Readonly<Record<string, string>> | undefined,
+): ReadonlySet<Gate> {
+  const names = [...listedNames(written?.[annotations.skipGates.name])];
+  return new Set(names.filter((name): name is Gate => Object.hasOwn(gates, name)));
+}
+
+export function listedNames(text: string | undefined): ReadonlySet<string> {
+  return new Set((text ?? '').split(',').map((name) => name.trim()));
+}

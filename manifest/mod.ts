@@ -1,7 +1,6 @@
 /** Cluster manifests and their Kubernetes objects, for the operator, `gantry up` and the charts. */
 
 export { hasServerUser } from './fields/access.ts';
-export type { ClusterReference } from './fields/cluster-reference.ts';
 export type { ExternalSpec } from './fields/external.ts';
 export type { ImageSpec } from './fields/image.ts';
 export { API_VERSION, API_VERSIONS, type Metadata, OLDEST_API_VERSION } from './fields/metadata.ts';
@@ -15,7 +14,7 @@ export {
   refusesStrangers,
 } from './fields/published.ts';
 export { limitsOf } from './fields/quota.ts';
-export type { Reference } from './fields/references.ts';
+export type { ClusterReference, Reference } from './fields/references.ts';
 export { KUBERNETES_ISSUER } from './fields/sign-in.ts';
 export type { SiteSpec } from './fields/site.ts';
 export type { StorageSpec } from './fields/storage.ts';
@@ -153,12 +152,6 @@ export { ManifestError, type ManifestProblem } from './reading/manifest-error.ts
 export { type Components, readManifest } from './reading/manifest-file.ts';
 export { readObject, type Unusable } from './reading/read-object.ts';
 export {
-  backedUpName,
-  backupProperties,
-  isRestoring,
-  restoreProperties,
-} from './role-files/backup.ts';
-export {
   BROKER_PORT,
   brokerProperties,
   GROUP_PORT,
@@ -170,6 +163,13 @@ export {
   type WriteAccess,
   writeAccessOf,
 } from './role-files/broker-conf.ts';
+export {
+  backedUpName,
+  backupProperties,
+  isRestoring,
+  restoreProperties,
+  tierProperties,
+} from './role-files/buckets.ts';
 export { controllerProperties, peerId } from './role-files/controller-conf.ts';
 export { MANAGED_FILE, publicUrlOf } from './role-files/dashboard-conf.ts';
 export { type KeyTable, keyTable, type Properties } from './role-files/key-table.ts';
@@ -184,13 +184,12 @@ export {
   type SecuritySpec,
   secretsOf,
 } from './role-files/security.ts';
-export { tierProperties } from './role-files/tiering.ts';
 export { admissionRule, brokenAdmissions } from './schema/admission.ts';
 export { check, withDefaults } from './schema/check.ts';
 export { meets } from './schema/condition.ts';
-export { parseDurationMs } from './schema/duration.ts';
 export { findBytes, isSameAmount, requireBytes } from './schema/quantity.ts';
 export type { TransitionRule } from './schema/rule.ts';
+export { parseDurationMs } from './schema/scalars.ts';
 export type {
   BackupCheck,
   BackupSummary,
@@ -204,16 +203,13 @@ export {
   type GroupStatus,
   type MemberStatus,
 } from './status/broker-set.ts';
-export type { Condition } from './status/conditions.ts';
-export type { ControllerStatus, ProxyStatus } from './status/controller-and-proxy.ts';
-export type { NameServerStatus } from './status/name-server.ts';
 export { type ClusterStatus, EXTERNAL_ENDPOINT } from './status/rocketmq-cluster.ts';
-export type { Phase } from './status/shared.ts';
+export type { ControllerStatus, NameServerStatus, ProxyStatus } from './status/servers.ts';
+export type { Condition, Phase } from './status/shared.ts';
 export { type GroupSiteRole, SITE_TEXT_MAX, type SiteStatus } from './status/site.ts';
 export type { GroupTiering, TierFigures } from './status/tiering.ts';
 export type { TopicStatus } from './status/topic-and-consumer-group.ts';
-export { annotations } from './vocabulary/annotations.ts';
-export { leftByArgoCd } from './vocabulary/argo-cd.ts';
+export { annotations, leftByArgoCd } from './vocabulary/annotations.ts';
 export {
   type ConditionType,
   conditionTypes,

@@ -1,7 +1,7 @@
 /**
  * Checks settings against the option tables that servers use at startup. Findings never quote a secret.
  */
-import { brokerSchema } from '../broker/mod.ts';
+import { type BrokerConfig, brokerSchema } from '../broker/mod.ts';
 import {
   ConfigError,
   type ConfigOf,
@@ -14,13 +14,107 @@ import {
   readTolerantly,
   type Schema,
 } from '../config/mod.ts';
+import { isSyncMaster } from './copies.ts';
 import { addBrokerSteps } from './extra-steps.ts';
-import { judgeImpliedProtection } from './implied-protection.ts';
 import { differingKeys } from './left-out.ts';
 import { judgePorts, judgeSharedKeys } from './members.ts';
-import { judgeSavedDefaults } from './saved-defaults.ts';
 import { judgeServerUser } from './server-user.ts';
 import type { Settings, Survey, SurveyedBroker } from './survey.ts';
+
+// Names the settings that protect more here than in RocketMQ, where each needs a second switch.
+
+const IMPLIED = [
+  {
+    key: 'tls.server.mode',
+    ours: 'enforcing',
+    theirs: 'permissive',
+    effect: 'connections without TLS fail',
+  },
+  {
+    key: 'tls.server.authClient',
+    ours: true,
+    theirs: false,
+    effect: 'client certificates of other authorities fail',
+  },
+  {
+    key: 'tls.client.authServer',
+    ours: true,
+    theirs: false,
+    effect: 'calls to servers with an untrusted certificate or a wrong name fail',
+  },
+  {
+    key: 'authorizationEnabled',
+    ours: 'withRules',
+    theirs: false,
+    effect: 'rules bind their users, and only Super users change users and settings',
+  },
+];
+
+function judgeImpliedProtection(
+  survey: Survey,
+  subject: string,
+  config: Readonly<Record<string, unknown>>,
+  given: ReadonlySet<string>,
+): void {
+  for (const { key, ours, theirs, effect } of IMPLIED) {
+    if (given.has(key) || config[key] !== ours) continue;
+    const text = `its settings imply ${key}=${ours}, so ${effect}; RocketMQ has ${key}=${theirs}`;
+    survey.add('differs', subject, text);
+  }
+}
+
+// When a setting changes, RocketMQ 5 saves all its keys in the broker's file, with its own defaults.
+// Gantry takes each line as a person's choice. So a saved default that loses messages blocks the move.
+
+/** Hardly anybody writes these keys by hand. */
+const SAVED_KEYS = ['haFlowControlEnable', 'maxHaTransferByteInSecond'] as const;
+
+interface UnsafeDefault {
+  readonly key: keyof BrokerConfig;
+  readonly value: string;
+  readonly matters: (config: BrokerConfig) => boolean;
+  readonly result: string;
+}
+
+const UNSAFE_DEFAULTS: readonly UnsafeDefault[] = [
+  {
+    key: 'inSyncReplicas',
+    value: '1',
+    matters: isSyncMaster,
+    result: 'this SYNC_MASTER waits for no slave',
+  },
+  {
+    key: 'allAckInSyncStateSet',
+    value: 'false',
+    matters: ({ enableControllerMode }) => enableControllerMode,
+    result: 'sends wait for no replica',
+  },
+  {
+    key: 'minInSyncReplicas',
+    value: '1',
+    matters: ({ enableControllerMode }) => enableControllerMode,
+    result: 'a master without replicas acknowledges sends',
+  },
+  {
+    key: 'cleanFileForciblyEnable',
+    value: 'true',
+    matters: () => true,
+    result: 'a full disk removes unread messages',
+  },
+];
+
+function judgeSavedDefaults(
+  survey: Survey,
+  { settings, subject }: { readonly subject: string; readonly settings: Settings },
+  config: BrokerConfig,
+): void {
+  if (!SAVED_KEYS.every((key) => settings.has(key))) return;
+  for (const { key, matters, result, value } of UNSAFE_DEFAULTS) {
+    if (settings.get(key) !== value || !matters(config)) continue;
+    const remedy = `Remove ${key}=${value}. If it is your choice, remove ${SAVED_KEYS[0]} instead, which marks a saved file`;
+    survey.add('blocks', subject, `${result}, because RocketMQ has saved its default. ${remedy}`);
+  }
+}
 
 export interface Source {
   readonly subject: string;

@@ -240,7 +240,7 @@ describe('the check lets through', () => {
     [
       'a part below',
       'operator/workloads/brokerset/scaling/a.ts',
-      "import { a } from '../../kube/a.ts';",
+      "import { a } from '../../../kube/a.ts';",
     ],
     ['a part in what brings them together', 'operator/main.ts', "import { a } from './kube/a.ts';"],
     ['a fixture in a test', 'operator/a.test.ts', "import { a } from './fixtures/a.ts';"],

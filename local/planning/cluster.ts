@@ -2,13 +2,14 @@
  * Turns a manifest into the processes that a supervisor runs: the operator's schemas and builders
  * make the objects, and their pods become processes.
  */
-
 import { CommandError, DEFAULT_ADDRESS, EARLIER_VERSIONS, ownVersion } from '../../command/mod.ts';
 import {
+  brokenAdmissions,
   type ComponentManifest,
   type Components,
   componentObjects,
   forbiddenChanges,
+  kinds,
   ManifestError,
   type ManifestProblem,
   type Rendered,
@@ -27,7 +28,6 @@ import {
 import { type Pod, podsOf, workloadsOf } from '../pods/pods.ts';
 import { filesOf, localSecrets } from '../pods/secrets.ts';
 import type { Desired, StateFolder } from '../state-folder.ts';
-import { notAdmitted } from './admission.ts';
 import {
   exposeDashboard,
   localDashboards,
@@ -266,4 +266,23 @@ function notesOn(objects: readonly Rendered[], components: Components): string[]
   ];
   if (ignored.length === 0) return [];
   return [`Only Kubernetes knows what to do with: ${ignored.join(', ')}`];
+}
+
+// Refuses what an API server would refuse of a new object, or of a change to a stored one.
+
+function notAdmitted(now: Components, stored: Components | undefined): ManifestProblem[] {
+  const before = stored === undefined ? [] : writtenIn(stored);
+  return writtenIn(now).flatMap(({ kind, metadata: { name }, spec }) => {
+    const old = before.find((one) => one.kind === kind && one.metadata.name === name);
+    const problems = brokenAdmissions(kinds[kind].admissions, spec, old?.spec);
+    return problems.map((problem) => ({ ...problem, place: `${kind} ${name}` }));
+  });
+}
+
+/** Leaves out the components of a cluster, which have its name. The cluster answers for them. */
+function writtenIn({ clusters, nameServers, proxies }: Components) {
+  const separate = [...nameServers, ...proxies].filter(({ metadata }) =>
+    clusters.every((cluster) => cluster.metadata.name !== metadata.name),
+  );
+  return [...clusters, ...separate];
 }

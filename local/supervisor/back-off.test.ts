@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { afterExit, type BackOff, NO_FAILURES } from './back-off.ts';
+import { afterExit, type BackOff, NO_FAILURES } from './pod-process.ts';
 
 function delaysOf(...ranMs: number[]): number[] {
   let backOff: BackOff = NO_FAILURES;

@@ -3,7 +3,7 @@ import { childrenOf } from '../kinds/cluster-children.ts';
 import { kinds } from '../kinds/kinds.ts';
 import { brokerSetObjects } from '../objects/broker-set.ts';
 import { readKind, readObject } from '../reading/read-object.ts';
-import { backupProperties, restoreProperties } from '../role-files/backup.ts';
+import { backupProperties, restoreProperties } from '../role-files/buckets.ts';
 import { securityProperties } from '../role-files/security.ts';
 
 const place = { endpoint: 'https://s3.example.com', bucket: 'mq' };

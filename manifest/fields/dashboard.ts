@@ -4,11 +4,9 @@ import { block, templateFields } from '../schema/block.ts';
 import type { Rule } from '../schema/rule.ts';
 import { dnsName, textMap } from '../schema/scalars.ts';
 import { imageFields, versionRule } from './image.ts';
-import { overridesBlock, podBlock } from './pod.ts';
-import { probesBlock } from './probes.ts';
+import { overridesBlock, podBlock, probesBlock } from './pod.ts';
 import { configField, overrideRules, type ReservedKeys } from './role-config.ts';
-import { routeFields } from './route.ts';
-import { serviceBlock } from './service.ts';
+import { routeFields, serviceBlock } from './service.ts';
 
 const url = (scheme: string, description: string) =>
   Type.String({

@@ -1,7 +1,7 @@
-/** A Service that clients use. */
-import type { Static } from 'typebox';
+/** How clients reach a component: by a Service, or by a route. */
+import Type, { type Static, type TObject } from 'typebox';
 import { block } from '../schema/block.ts';
-import { oneOf, textMap } from '../schema/scalars.ts';
+import { dnsLabel, dnsName, oneOf, textMap } from '../schema/scalars.ts';
 
 export const serviceBlock = () =>
   block(
@@ -16,3 +16,19 @@ export const serviceBlock = () =>
   );
 
 export type ServiceSpec = Static<ReturnType<typeof serviceBlock>>;
+
+// The fields that all routes of the Gateway API share.
+
+export const routeFields = () => ({
+  gateway: block(
+    {
+      name: dnsName('Name of the Gateway.'),
+      namespace: Type.Optional(dnsLabel({ description: 'By default that of the route.' })),
+      sectionName: Type.Optional(dnsName('One of its listeners; by default all that fit.')),
+    },
+    { description: 'The Gateway that serves the route.' },
+  ),
+  annotations: textMap({ default: {}, description: 'Annotations of the route.' }),
+});
+
+export type RouteSpec = Static<TObject<ReturnType<typeof routeFields>>>;

@@ -1,7 +1,7 @@
 /** `ConsumerGroup`: consumers that share their work, what they may do and how often they retry. */
 import Type, { type Static } from 'typebox';
-import { clusterReference, clusterReferenceTransition } from '../fields/cluster-reference.ts';
 import { entityManifestOf } from '../fields/metadata.ts';
+import { clusterReference, clusterReferenceTransition } from '../fields/references.ts';
 import {
   GROUP_NAME_LENGTH_MAX,
   nameRules,

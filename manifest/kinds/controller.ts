@@ -6,8 +6,7 @@ import { imageFields, versionRule } from '../fields/image.ts';
 import { manifestOf } from '../fields/metadata.ts';
 import { recoveryBlock } from '../fields/operations.ts';
 import { spreadBlock } from '../fields/placement.ts';
-import { overridesBlock, podBlock } from '../fields/pod.ts';
-import { probesBlock } from '../fields/probes.ts';
+import { overridesBlock, podBlock, probesBlock } from '../fields/pod.ts';
 import {
   configField,
   overrideRules,
@@ -24,9 +23,8 @@ import { storageBlock } from '../fields/storage.ts';
 import { telemetryBlocks, telemetrySecrets } from '../fields/telemetry.ts';
 import { serverTlsBlock, serverTlsRules } from '../fields/tls.ts';
 import { block } from '../schema/block.ts';
-import { parseDurationMs } from '../schema/duration.ts';
 import type { LocalTransition, Rule, TransitionRule, UnimplementedField } from '../schema/rule.ts';
-import { duration, oneOf } from '../schema/scalars.ts';
+import { duration, oneOf, parseDurationMs } from '../schema/scalars.ts';
 
 export const controllerSpec = block({
   ...imageFields,

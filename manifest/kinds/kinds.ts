@@ -5,8 +5,7 @@
  */
 import type { Static, TSchema } from 'typebox';
 import type { Admission } from '../schema/admission.ts';
-import { check, withDefaults } from '../schema/check.ts';
-import type { Problem } from '../schema/problem.ts';
+import { check, type Problem, withDefaults } from '../schema/check.ts';
 import { brokenRules, brokenTransitions, unimplementedFields } from '../schema/refusals.ts';
 import type {
   LocalTransition,
@@ -16,11 +15,10 @@ import type {
   TransitionRule,
   UnimplementedField,
 } from '../schema/rule.ts';
-import { withAccepted } from '../status/accepted.ts';
 import { brokerSetStatus } from '../status/broker-set.ts';
-import { controllerStatus, proxyStatus } from '../status/controller-and-proxy.ts';
-import { nameServerStatus } from '../status/name-server.ts';
 import { clusterStatus } from '../status/rocketmq-cluster.ts';
+import { controllerStatus, nameServerStatus, proxyStatus } from '../status/servers.ts';
+import { withAccepted } from '../status/shared.ts';
 import {
   consumerGroupStatus,
   tenantStatus,

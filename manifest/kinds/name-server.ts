@@ -9,8 +9,7 @@ import { imageFields, versionRule } from '../fields/image.ts';
 import { manifestOf } from '../fields/metadata.ts';
 import { recoveryBlock } from '../fields/operations.ts';
 import { spreadBlock } from '../fields/placement.ts';
-import { overridesBlock, podBlock } from '../fields/pod.ts';
-import { probesBlock } from '../fields/probes.ts';
+import { overridesBlock, podBlock, probesBlock } from '../fields/pod.ts';
 import {
   allowUnauthenticatedField,
   listenerGuards,

@@ -2,21 +2,23 @@
 
 import Type, { type Static } from 'typebox';
 import { authBlock, authRule } from '../fields/access.ts';
-import { clusterReference } from '../fields/cluster-reference.ts';
 import { imageFields, versionRule } from '../fields/image.ts';
 import { manifestOf } from '../fields/metadata.ts';
-import { overridesBlock, podBlock } from '../fields/pod.ts';
-import { probesBlock } from '../fields/probes.ts';
+import { overridesBlock, podBlock, probesBlock } from '../fields/pod.ts';
 import { allowUnauthenticatedField, listenerGuards, proxyListener } from '../fields/published.ts';
-import { hostAndPort, type Reference, referenceBlock } from '../fields/references.ts';
+import {
+  clusterReference,
+  hostAndPort,
+  type Reference,
+  referenceBlock,
+} from '../fields/references.ts';
 import {
   configField,
   overrideRules,
   type ReservedKeys,
   reservedRule,
 } from '../fields/role-config.ts';
-import { routeFields } from '../fields/route.ts';
-import { serviceBlock } from '../fields/service.ts';
+import { routeFields, serviceBlock } from '../fields/service.ts';
 import { operatorOnly } from '../fields/shared-rules.ts';
 import { telemetryBlocks, telemetrySecrets } from '../fields/telemetry.ts';
 import { brokerTlsBlock, requiredCertificateRule, tlsBlock } from '../fields/tls.ts';

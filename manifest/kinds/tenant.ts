@@ -1,9 +1,9 @@
 /** `Tenant`: the names, Kubernetes namespaces and limits of one team on a shared cluster. */
 import Type, { type Static } from 'typebox';
-import { clusterReference, clusterReferenceTransition } from '../fields/cluster-reference.ts';
 import { grantsOfTenant } from '../fields/grants.ts';
 import { manifestOf } from '../fields/metadata.ts';
 import { tenantLimits } from '../fields/quota.ts';
+import { clusterReference, clusterReferenceTransition } from '../fields/references.ts';
 import { unchangedName } from '../fields/shared-rules.ts';
 import { block } from '../schema/block.ts';
 import type { Named, Rule, TransitionRule } from '../schema/rule.ts';

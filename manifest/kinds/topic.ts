@@ -1,9 +1,9 @@
 /** `Topic`: a topic of a cluster, on all of its broker groups or on those of some broker sets. */
 import Type, { type Static } from 'typebox';
-import { clusterReference, clusterReferenceTransition } from '../fields/cluster-reference.ts';
 import { grantsOfTopic } from '../fields/grants.ts';
 import { entityManifestOf } from '../fields/metadata.ts';
 import { topicQuota } from '../fields/quota.ts';
+import { clusterReference, clusterReferenceTransition } from '../fields/references.ts';
 import {
   nameRules,
   remotingName,

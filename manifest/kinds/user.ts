@@ -1,8 +1,8 @@
 /** `User`: the access key and password of an application, and what it may do. */
 import Type, { type Static } from 'typebox';
-import { clusterReference, clusterReferenceTransition } from '../fields/cluster-reference.ts';
 import { entityManifestOf } from '../fields/metadata.ts';
 import { userQuota } from '../fields/quota.ts';
+import { clusterReference, clusterReferenceTransition } from '../fields/references.ts';
 import { unchangedName } from '../fields/shared-rules.ts';
 import { KUBERNETES_ISSUER, subjectFields } from '../fields/sign-in.ts';
 import { block } from '../schema/block.ts';

@@ -11,7 +11,6 @@ import {
   hasElections,
   isDledger,
 } from '../kinds/broker-set.ts';
-import { withoutRestore } from '../role-files/backup.ts';
 import {
   BROKER_PORT,
   brokerProperties,
@@ -20,7 +19,7 @@ import {
   inSyncReplicas,
   masterServiceName,
 } from '../role-files/broker-conf.ts';
-import { withBuckets } from '../role-files/buckets.ts';
+import { withBuckets, withoutRestore } from '../role-files/buckets.ts';
 import { peerId } from '../role-files/controller-conf.ts';
 import { everyKeyRestarts, type KeyTable, type Properties } from '../role-files/key-table.ts';
 import { restartHash } from '../role-files/role-file.ts';

@@ -4,8 +4,7 @@
  * in the `pod` block of the spec; `overrides.pod` is applied last.
  */
 import type { ImageSpec } from '../fields/image.ts';
-import type { PodOptions } from '../fields/pod.ts';
-import type { ProbesSpec } from '../fields/probes.ts';
+import type { PodOptions, ProbesSpec } from '../fields/pod.ts';
 import type { StorageSpec } from '../fields/storage.ts';
 import { CONFIG_FOLDER, DATA_FOLDER } from '../role-files/role-file.ts';
 import { SECRET_FOLDERS, type SecuritySpec, secretsOf } from '../role-files/security.ts';
@@ -28,7 +27,6 @@ import {
   type Owner,
   selectorOf,
 } from './labels.ts';
-import { mergePatch } from './merge-patch.ts';
 import { type Spreading, withAntiAffinity } from './spread.ts';
 
 export const MANAGEMENT_PORT = 8090;
@@ -255,4 +253,20 @@ function withoutEmpty(fields: Readonly<Record<string, unknown>>): Record<string,
     return value !== undefined && Object.keys(value as object).length > 0;
   });
   return Object.fromEntries(entries);
+}
+
+// JSON merge patch (RFC 7386): objects are merged, null removes a field, other values replace.
+
+export function mergePatch<T>(target: T, patch: unknown): T {
+  if (!isBlock(patch)) return patch as T;
+  const merged: Record<string, unknown> = isBlock(target) ? { ...target } : {};
+  for (const [name, value] of Object.entries(patch)) {
+    if (value === null) delete merged[name];
+    else merged[name] = mergePatch(merged[name], value);
+  }
+  return merged as T;
+}
+
+function isBlock(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

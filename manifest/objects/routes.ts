@@ -1,5 +1,5 @@
 /** The routes of the Gateway API. Each has the name of the Service that it leads to. Pure. */
-import type { RouteSpec } from '../fields/route.ts';
+import type { RouteSpec } from '../fields/service.ts';
 import { type Proxy, proxyServiceName, servedListeners } from '../kinds/proxy.ts';
 import { DASHBOARD_PORT, type Dashboard, dashboardMetadata, dashboardNames } from './dashboard.ts';
 import type { KubernetesObject, ObjectMeta } from './kubernetes.ts';

@@ -10,7 +10,7 @@ import { reservedControllerKeys } from '../kinds/controller.ts';
 import type { ComponentManifest } from '../kinds/kinds.ts';
 import { reservedNameServerKeys } from '../kinds/name-server.ts';
 import { reservedProxyKeys } from '../kinds/proxy.ts';
-import type { Problem } from '../schema/problem.ts';
+import type { Problem } from '../schema/check.ts';
 
 type Role = ComponentManifest['kind'];
 type Properties = Readonly<Record<string, string>>;

@@ -14,7 +14,7 @@ import type { ComponentManifest, KindName } from '../kinds/kinds.ts';
 import type { NameServer } from '../kinds/name-server.ts';
 import { type Proxy, proxyNameServers } from '../kinds/proxy.ts';
 import type { RocketMQCluster } from '../kinds/rocketmq-cluster.ts';
-import type { Problem } from '../schema/problem.ts';
+import type { Problem } from '../schema/check.ts';
 import { type KeyChecks, settingsProblems } from './config-keys.ts';
 import { type Place, placeOf } from './line-and-column.ts';
 import { ManifestError, type ManifestProblem } from './manifest-error.ts';

@@ -9,8 +9,8 @@ import { childrenOf } from '../kinds/cluster-children.ts';
 import { issuerNames } from '../kinds/cluster-security.ts';
 import { type KindName, kinds, type Read } from '../kinds/kinds.ts';
 import type { RocketMQCluster } from '../kinds/rocketmq-cluster.ts';
+import type { Problem } from '../schema/check.ts';
 import { isTooDeep, LEVELS_MAX } from '../schema/depth.ts';
-import type { Problem } from '../schema/problem.ts';
 import type { Named, Runner } from '../schema/rule.ts';
 import type { StalledReason } from '../vocabulary/conditions.ts';
 

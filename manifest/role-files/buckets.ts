@@ -1,6 +1,10 @@
-/** The options and the volumes that follow from each `s3` of a BrokerSet. Pure. */
+/** The options and the volumes that follow from the buckets of a BrokerSet. Pure. */
+
+import type { BackupSpecs } from '../fields/backup.ts';
 import { AUDIENCES, BUCKET_FIELDS, type BucketField, type S3Spec } from '../fields/bucket.ts';
+import { DISK_HOURS } from '../fields/tiering.ts';
 import type { BrokerSetSpec } from '../kinds/broker-set.ts';
+import { requireBytes } from '../schema/quantity.ts';
 import type { Properties } from './key-table.ts';
 
 /** The startup time allowed for a restore, because a broker answers probes only after restoring. */
@@ -50,7 +54,7 @@ function tokenVolumes(use: Use, s3: S3Spec) {
   return [{ name: `${use}-token`, projected: { sources: [{ serviceAccountToken }] } }];
 }
 
-export function bucketProperties(use: Use, s3: S3Spec): Readonly<Record<string, Value>> {
+function bucketProperties(use: Use, s3: S3Spec): Readonly<Record<string, Value>> {
   return {
     [`${use}Endpoint`]: s3.endpoint,
     [`${use}Bucket`]: s3.bucket,
@@ -72,10 +76,92 @@ function folderOf(volume: string): string {
 
 type Value = string | number | boolean | undefined;
 
-export function given(values: Readonly<Record<string, Value>>): Properties {
+function given(values: Readonly<Record<string, Value>>): Properties {
   return Object.fromEntries(
     Object.entries(values).flatMap(([key, value]) =>
       value === undefined ? [] : [[key, String(value)]],
     ),
   );
+}
+
+// The options that follow from `backup` and `restore` of a BrokerSet.
+
+const RESTORE_KEY = /^restore[A-Z]/;
+
+/** `id` keeps these backups apart from the backups of other clusters with the same name. */
+export function backupProperties({ backup }: BackupSpecs, id: string): Properties {
+  if (backup === undefined) return {};
+  return given({
+    ...bucketProperties('backup', backup.s3),
+    backupId: id,
+    backupSchedule: backup.schedule,
+    backupRetentionDays: backup.retentionDays,
+    backupPruning: backup.prune,
+    backupSuspended: backup.suspend,
+    backupRequestedAt: backup.requestedAt,
+  });
+}
+
+/**
+ * The restore options of group `index`. They apply until the group's first broker has started. `named` has
+ * the indexes of the groups that are restored, or left out on purpose.
+ */
+export function restoreProperties(
+  spec: BackupSpecs,
+  index: number,
+  named: readonly number[],
+): Properties {
+  const { restore } = spec;
+  if (restore === undefined) return {};
+  return given({
+    ...bucketProperties('restore', restore.s3),
+    restoreCluster: restore.cluster,
+    restoreId: restore.id,
+    restoreGroup: backedUpName(restore, index),
+    restoreUntil: restore.until,
+    restoreSetGroups: named.map((one) => backedUpName(restore, one)).join(';'),
+  });
+}
+
+export function backedUpName(restore: NonNullable<BackupSpecs['restore']>, index: number): string {
+  return `${restore.groupPrefix ?? restore.cluster}-${index}`;
+}
+
+export function isRestoring(properties: Properties): boolean {
+  return properties['restoreEndpoint'] !== undefined;
+}
+
+/** Drops the restore options. A broker needs them only once, so their removal must not restart it. */
+export function withoutRestore(properties: Properties): Properties {
+  return Object.fromEntries(Object.entries(properties).filter(([key]) => !RESTORE_KEY.test(key)));
+}
+
+// The options that follow from `tiering` of a BrokerSet.
+
+const EVERY_HOUR = Array.from({ length: 24 }, (_, hour) => hour).join(';');
+
+export interface GroupTier {
+  /** Keeps the group's objects apart from the objects of other groups with the same name. */
+  readonly id: string;
+  /** Whether the group's messages in the bucket are deleted, whatever the spec says. */
+  readonly isDiscarded: boolean;
+  /** Whether all brokers of the group run with tiering. Only then is local retention shortened. */
+  readonly isRunning: boolean;
+}
+
+/** These properties override the ones from `brokerProperties`. */
+export function tierProperties(spec: BrokerSetSpec, group: GroupTier): Properties {
+  const { config, retentionHours, tiering } = spec;
+  if (tiering === undefined) return {};
+  const { cacheSize, discard, diskHours = DISK_HOURS, s3 } = tiering;
+  const isOff = discard === true || group.isDiscarded;
+  return given({
+    ...bucketProperties('tier', s3),
+    tierId: group.id,
+    tierRetentionHours: isOff ? 0 : retentionHours,
+    tierCacheBytes: cacheSize && Math.ceil(requireBytes(cacheSize)),
+    fileReservedTime:
+      group.isRunning && !isOff ? Math.min(diskHours, retentionHours) : retentionHours,
+    deleteWhen: config['deleteWhen'] ?? EVERY_HOUR,
+  });
 }

@@ -2,8 +2,9 @@
  * Rules that a stored object may go on breaking, because it is older than the rule. A new object must
  * obey them, and so must every change of an object that has obeyed them.
  */
+
+import type { Problem } from './check.ts';
 import { type Condition, meets } from './condition.ts';
-import type { Problem } from './problem.ts';
 import type { Rule } from './rule.ts';
 
 export interface Admission {

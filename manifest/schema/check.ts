@@ -6,7 +6,18 @@ import type { TSchema } from 'typebox';
 import { Settings } from 'typebox/system';
 import Value from 'typebox/value';
 import { findNearest } from '../../config/mod.ts';
-import type { Problem } from './problem.ts';
+
+// A problem in a manifest: its place, what is wrong, and what would be right.
+
+export interface Problem {
+  /** `spec.brokerSets[0].replicas`; empty for the manifest as a whole. */
+  readonly path: string;
+  readonly message: string;
+  /** Whether the key is wrong, rather than its value. */
+  readonly atKey?: boolean;
+  /** Whether the field is valid and only not implemented yet. */
+  readonly isUnimplemented?: boolean;
+}
 
 // Report all errors at once, not only the first eight as the library does.
 Settings.Set({ maxErrors: 1000 });

@@ -5,8 +5,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { TSchema } from 'typebox';
 import { celValue, isTrue } from './cel.ts';
-import { formatPath, withDefaults } from './check.ts';
-import type { Problem } from './problem.ts';
+import { formatPath, type Problem, withDefaults } from './check.ts';
 import type {
   LocalTransition,
   Named,

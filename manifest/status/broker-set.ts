@@ -4,8 +4,8 @@ import Type, { type Static } from 'typebox';
 import { block } from '../schema/block.ts';
 import { integer, listMap, oneOf, time } from '../schema/scalars.ts';
 import { backupSummary, groupBackupFields, restoreStatus } from './backup.ts';
-import { conditionList } from './conditions.ts';
 import {
+  conditionList,
   count,
   heldGates,
   observedGeneration,

@@ -4,8 +4,15 @@ import Type, { type Static } from 'typebox';
 import { block } from '../schema/block.ts';
 import { listMap, oneOf, time } from '../schema/scalars.ts';
 import { backupSummary } from './backup.ts';
-import { conditionList } from './conditions.ts';
-import { count, observedGeneration, phase, rotation, text, volumeFloor } from './shared.ts';
+import {
+  conditionList,
+  count,
+  observedGeneration,
+  phase,
+  rotation,
+  text,
+  volumeFloor,
+} from './shared.ts';
 import { siteStatus } from './site.ts';
 
 /** The name in `endpoints` of the name servers' address for outside clients. */

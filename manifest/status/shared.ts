@@ -1,7 +1,47 @@
 /** Status fields that several kinds share. */
-import Type from 'typebox';
+import Type, { type Static, type TObject, type TSchema } from 'typebox';
 import { block } from '../schema/block.ts';
-import { integer, oneOf, quantity, time } from '../schema/scalars.ts';
+import { integer, listMap, oneOf, quantity, time } from '../schema/scalars.ts';
+import type { StatedCondition } from '../vocabulary/conditions.ts';
+
+// Conditions in a status, in the format of Kubernetes: one for each type.
+
+const conditionFields = block({
+  type: Type.String({ maxLength: 64, description: 'What it is about.' }),
+  status: oneOf(['True', 'False', 'Unknown'], { description: 'Whether it is so.' }),
+  reason: Type.String({ maxLength: 64, description: 'Why, in one word.' }),
+  message: Type.String({ maxLength: 32_768, description: 'Why, for a person.' }),
+  lastTransitionTime: time({ description: 'When `status` changed last.' }),
+  observedGeneration: Type.Optional(
+    integer(0, Number.MAX_SAFE_INTEGER, { description: 'Generation that it was found for.' }),
+  ),
+});
+
+export type Condition = StatedCondition &
+  Pick<Static<typeof conditionFields>, 'lastTransitionTime' | 'observedGeneration'>;
+
+export const conditionList = () =>
+  Type.Optional(
+    Type.Unsafe<readonly Condition[]>(
+      listMap(conditionFields, ['type'], { maxItems: 32, description: 'What is known of it.' }),
+    ),
+  );
+
+// The field that the guard against careless edits adds to the status of every kind.
+
+const accepted = block(
+  {
+    generation: Type.Integer({ description: 'The generation that the operator acts on.' }),
+    spec: Type.String({ description: 'The last spec that was valid and not held, as JSON.' }),
+    owner: Type.Optional(Type.String({ description: 'UID of the cluster that it belongs to.' })),
+    applied: Type.Optional(Type.String({ description: 'Hash of what its cluster had applied.' })),
+  },
+  { description: 'What an edit is compared with, to find what it would lose.' },
+);
+
+export function withAccepted(status: TSchema): TSchema {
+  return block({ ...(status as TObject).properties, accepted: Type.Optional(accepted) });
+}
 
 const COUNT_MAX = 2 ** 31 - 1;
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { check } from '../schema/check.ts';
 import { brokerSetStatus } from './broker-set.ts';
-import { nameServerStatus } from './name-server.ts';
 import { clusterStatus } from './rocketmq-cluster.ts';
+import { nameServerStatus } from './servers.ts';
 
 const ready = {
   type: 'Ready',

@@ -2,8 +2,7 @@
 import Type, { type Static } from 'typebox';
 import { block } from '../schema/block.ts';
 import { integer, listMap, oneOf, time } from '../schema/scalars.ts';
-import { conditionList } from './conditions.ts';
-import { count, observedGeneration, phase, rotation, text } from './shared.ts';
+import { conditionList, count, observedGeneration, phase, rotation, text } from './shared.ts';
 
 const entityFields = {
   observedGeneration: observedGeneration(),

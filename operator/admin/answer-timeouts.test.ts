@@ -4,7 +4,7 @@ import { sleep } from '../../runtime/mod.ts';
 import { simulated } from '../../simulation/mod.ts';
 import { BROKER, slowBroker } from '../../test/fakes/operator/slow-broker.ts';
 import { runsOf } from '../../test/levels/level.ts';
-import { AnswerTimeouts } from './answer-timeouts.ts';
+import { AnswerTimeouts } from './call-kinds.ts';
 import { liveAccess } from './live-access.ts';
 
 test('a slow process is heard at every poll and takes changes, also after it was silent', () =>

@@ -8,17 +8,17 @@ import {
   type TopicDetails,
   withAttributes,
 } from '../../client/mod.ts';
-import { backupFactsOf } from './backup-facts.ts';
-import type {
-  BrokerFacts,
-  GroupSettings,
-  PendingMessages,
-  ReplicaSet,
-  RetryPauses,
-  TopicContents,
-  TopicSettings,
+import {
+  type BrokerFacts,
+  backupFactsOf,
+  type GroupSettings,
+  type PendingMessages,
+  type ReplicaSet,
+  type RetryPauses,
+  startFactsOf,
+  type TopicContents,
+  type TopicSettings,
 } from './facts.ts';
-import { startFactsOf } from './start-facts.ts';
 
 /** Returns undefined if the broker does not report its identity or the range of its log. */
 export function brokerFactsOf(

@@ -2,13 +2,12 @@
  * `ClusterAccess` over the remoting protocol.
  *
  * Bounds: `CONNECTIONS_MAX` connections; a call ends after two seconds unless it has a timeout of its
- * own, or its process is known to be slow or silent (`answer-timeouts.ts`).
+ * own, or its process is known to be slow or silent (`call-kinds.ts`).
  */
 
 import { DirectAdmin } from '../../client/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
-import { AnswerTimeouts, USUAL_WAIT_MS } from './answer-timeouts.ts';
-import type { Call } from './call-kinds.ts';
+import { AnswerTimeouts, type Call, USUAL_WAIT_MS } from './call-kinds.ts';
 import { CALLS, type Caller, type ClusterAccess } from './cluster-access.ts';
 
 const CONNECTIONS_MAX = 256;

@@ -5,19 +5,23 @@ import {
   type EventReason,
   eventReasons,
   finalizers,
+  SCALE_FIELD_MANAGER,
 } from '../../manifest/mod.ts';
 import {
   applyChild,
+  BehindError,
   type Context,
   type Desired,
+  isApplied,
+  KubeError,
   type KubeObject,
+  keyOf,
   type Resource,
   resources,
 } from '../kube/mod.ts';
 import { setFinalizer } from '../workloads/core/deletion.ts';
 import { findApiProblem } from '../workloads/core/refusals.ts';
 import type { LiveChild } from './components.ts';
-import { keepScale } from './kept-scale.ts';
 import { type ClusterAction, childName, type Stalled, shownChild } from './plan.ts';
 
 const finalizer = { resource: resources.rocketMQClusters, name: finalizers.teardown.name };
@@ -166,4 +170,29 @@ function report(
 ): void {
   const { type } = eventReasons[reason];
   events.record(cluster, { type, reason, action: 'Reconcile', message });
+}
+
+// Keeps the groups of a broker set when `groups` leaves the cluster's spec. The API server resets a
+// field that loses its last manager, and that would start a drain. So another manager takes it first.
+
+/** Call this before `set` is applied. */
+async function keepScale(cluster: KubeObject, set: Desired, context: Context): Promise<void> {
+  const live = context.caches.of(resources.brokerSets).find(keyOf(set));
+  if (live === undefined || groupsIn(set) !== undefined) return;
+  const groups = groupsIn(live.held ?? live) ?? 1;
+  if (groups <= 1 || isApplied(cluster, live, set)) return;
+  // The version makes sure that no newer number of an autoscaler is overwritten.
+  const { name, namespace = '', resourceVersion } = live.metadata;
+  const metadata = { name, namespace, resourceVersion };
+  const part = { apiVersion: set.apiVersion, kind: set.kind, metadata, spec: { groups } };
+  try {
+    await context.client.apply(resources.brokerSets, part, { manager: SCALE_FIELD_MANAGER });
+  } catch (error) {
+    if (!(error instanceof KubeError && error.status === 409)) throw error;
+    throw new BehindError(`BrokerSet "${name}" has changed meanwhile`);
+  }
+}
+
+function groupsIn(set: object): number | undefined {
+  return (set as { readonly spec: { readonly groups?: number } }).spec.groups;
 }

@@ -4,6 +4,7 @@ import {
   type Child,
   type ConditionType,
   conditionTypes,
+  findPatienceMs,
   type Phase,
   type ProxyStatus,
   type ReasonOf,
@@ -15,7 +16,6 @@ import { type Condition, controllerOf, type KubeObject } from '../kube/mod.ts';
 import { backupsOfComponent, type SetBackups } from '../workloads/backup/summary.ts';
 import type { Release } from '../workloads/core/release.ts';
 import type { RenderedBy } from '../workloads/core/rendered-by.ts';
-import { type Problem, problemsOf } from './problems.ts';
 
 /** The security fields as stored in the API server. If the CRD is older, defaults may be missing. */
 export interface GivenSecurity {
@@ -255,4 +255,29 @@ export function isOwn(component: KubeObject, cluster: KubeObject): boolean {
 export function isOrphan(component: KubeObject, cluster: KubeObject, label: string): boolean {
   const { name } = cluster.metadata;
   return controllerOf(component) === undefined && component.metadata.labels?.[label] === name;
+}
+
+// The problems that only a person can solve, by the column `needsPerson` of the conditions.
+
+export interface Problem {
+  readonly message: string;
+  /** Until this time, the problem may pass by itself. */
+  readonly mayPassUntilMs?: number;
+}
+
+type Said = Pick<Condition, 'message' | 'reason' | 'type'> & Partial<Condition>;
+
+export function problemsOf(conditions: readonly Said[]): Problem[] {
+  return conditions.flatMap(({ type, reason, message, lastTransitionTime = '' }): Problem[] => {
+    const patienceMs = findPatienceMs(type, reason);
+    if (patienceMs === undefined) return [];
+    if (patienceMs === 0) return [{ message }];
+    return [{ message, mayPassUntilMs: Date.parse(lastTransitionTime) + patienceMs }];
+  });
+}
+
+/** The messages of the problems that need a person now, each once. */
+export function dueMessages(problems: readonly Problem[], nowMs: number): string[] {
+  const due = problems.filter(({ mayPassUntilMs = nowMs }) => mayPassUntilMs <= nowMs);
+  return [...new Set(due.map(({ message }) => message))];
 }

@@ -27,7 +27,7 @@ import {
   type RuleFacts,
   unusedTunings,
 } from '../monitoring/mod.ts';
-import type { ServedKinds } from '../workloads/core/served-kinds.ts';
+import type { ServedKinds } from '../workloads/core/add-ons.ts';
 import { applyAll } from '../workloads/core/stages.ts';
 
 export type MonitoringCondition = StatedCondition & { readonly type: 'MonitoringApplied' };

@@ -22,10 +22,10 @@ import {
   writeStatus,
 } from '../kube/mod.ts';
 import { FOLLOW_CLAIMS, labelClaims } from '../workloads/claims/cluster-label.ts';
-import { findSetsLeftOut } from '../workloads/claims/unused.ts';
+import { findSetsLeftOut } from '../workloads/claims/undrained.ts';
+import { ServedKinds } from '../workloads/core/add-ons.ts';
 import { hasFinalizer } from '../workloads/core/deletion.ts';
 import { outcomeOf } from '../workloads/core/reconciler.ts';
-import { ServedKinds } from '../workloads/core/served-kinds.ts';
 import { type ActionResults, act } from './act.ts';
 import {
   isOrphan,
@@ -46,10 +46,11 @@ import { type Security, secure } from './security/security.ts';
 import { type OwnedSet, withFollowedSets } from './site/followed-sets.ts';
 import { keepSite, reportSite, SITE_POLL_MS } from './site/keep-site.ts';
 import { clusterStatus } from './status.ts';
-import { type TemplateRollout, templateRolloutOf } from './upgrades/template-rollout.ts';
 import {
   type LiveCluster,
+  type TemplateRollout,
   type TurnOptions,
+  templateRolloutOf,
   type Wait,
   waitForTurn,
 } from './upgrades/upgrade-order.ts';
@@ -325,7 +326,7 @@ function reportUpgrade(
   events.record(object, { type: 'Normal', reason: 'Upgraded', action: 'Upgrade', message });
 }
 
-/** Only a broker set keeps its number when the field is left out: see `kept-scale.ts`. */
+/** Only a broker set keeps its number when the field is left out: see `act.ts`. */
 const SCALE_ADVICE = {
   groups: 'Change that field, or leave it out to use kubectl scale',
   replicas: 'Change that field',

@@ -1,8 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { check, kinds, readObject } from '../../manifest/mod.ts';
-import type { LiveChild } from './components.ts';
+import { type LiveChild, problemsOf } from './components.ts';
 import { type Observed, planCluster } from './plan.ts';
-import { problemsOf } from './problems.ts';
 import { clusterStatus, type StatusFacts } from './status.ts';
 
 const read = readObject('RocketMQCluster', {

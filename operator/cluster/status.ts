@@ -14,8 +14,8 @@ import { stampConditions } from '../kube/mod.ts';
 import { clusterBackupConditions, clusterBackupStatus } from '../workloads/backup/summary.ts';
 import type { Release } from '../workloads/core/release.ts';
 import { stalledPhase } from '../workloads/core/status.ts';
-import { neededActions } from '../workloads/site/needed-actions.ts';
-import type { LiveChild, Work } from './components.ts';
+import { neededActions } from '../workloads/site/roles.ts';
+import { dueMessages, type LiveChild, type Problem, problemsOf, type Work } from './components.ts';
 import type { Exposure } from './external.ts';
 import { type MonitoringCondition, NOT_CHECKED } from './monitoring.ts';
 import {
@@ -26,7 +26,6 @@ import {
   shownChild,
   wantedChildren,
 } from './plan.ts';
-import { dueMessages, type Problem, problemsOf } from './problems.ts';
 import type { Security } from './security/security.ts';
 import { PORTS_NOT_CHECKED } from './security/server-ports.ts';
 import { siteConditions } from './site/status.ts';

@@ -16,7 +16,7 @@ import {
   withDefaults,
 } from '../../manifest/mod.ts';
 import { type Condition, controllerOf, HELD, type KubeObject } from '../kube/mod.ts';
-import { approvalCommand, isApproved } from '../workloads/core/approvals.ts';
+import { approvalCommand, isApproved } from '../workloads/core/gates.ts';
 import { withHeldDeletion } from './deletion.ts';
 
 /** The part of a status that only the guard writes. */

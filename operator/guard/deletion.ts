@@ -7,8 +7,8 @@
  */
 import { finalizers } from '../../manifest/mod.ts';
 import { type Context, type KubeObject, keyOf, resources } from '../kube/mod.ts';
-import { approvalCommand, isApproved } from '../workloads/core/approvals.ts';
 import { hasFinalizer, isTerminating, setFinalizer } from '../workloads/core/deletion.ts';
+import { approvalCommand, isApproved } from '../workloads/core/gates.ts';
 
 const { name } = finalizers.teardown;
 const resource = resources.rocketMQClusters;

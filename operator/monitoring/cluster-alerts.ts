@@ -1,12 +1,68 @@
 /** Alerts about a cluster. */
-
 import { diskAlerts } from './disks.ts';
-import { withoutSlaves } from './masters.ts';
 import { proxyAlerts } from './proxies.ts';
 import { brokersDown, replicationAlerts } from './replication.ts';
 import { type AlertRule, THRESHOLD } from './rule.ts';
+import { withoutSlaves } from './series.ts';
 import { siteAlerts, unlessStandby } from './sites.ts';
-import { transactionAlerts } from './transactions.ts';
+
+// Alerts about transactions that nobody decides. Only masters report them.
+
+const TOPIC = 'namespace, gantry_cluster, topic';
+const GUIDE = '[Transactions](../guides/operating.md#transactions)';
+
+const transactionAlerts = (selector: string): AlertRule[] => [
+  {
+    alert: 'GantryTransactionUndecided',
+    severity: 'warning',
+    expr: `max by (${TOPIC}) (gantry_transaction_oldest_open_seconds{${selector}}) > ${THRESHOLD}`,
+    for: '0m',
+    threshold: { value: 1800, unit: 'seconds', of: 'the age of the oldest open transaction' },
+    summary:
+      'A transaction in {{ $labels.topic }} has been open for {{ $value | humanizeDuration }}.',
+    description:
+      'Its producer is away, or does not decide. Consumers do not get the message until it is committed.',
+    action: `\`gantry admin transaction list\` shows its producer group, and how often the broker has asked. Start a producer of that group, or read the log of its checker. If none will decide, see ${GUIDE}.`,
+  },
+  {
+    alert: 'GantryTransactionsGivenUp',
+    severity: 'warning',
+    expr: `sum by (${TOPIC}) (gantry_transactions_given_up{${selector}}) > 0`,
+    for: '0m',
+    summary: 'Given-up transactions wait in {{ $labels.topic }}: {{ $value }}.',
+    description:
+      'Their producers kept answering "unknown". Unless somebody decides them, they are dropped after 30 days.',
+    action: `\`gantry admin transaction list --given-up\` shows them. Have the producers asked again, or decide them yourself: see ${GUIDE}.`,
+  },
+];
+
+// Alerts about the scheduled backups of a cluster, and about its keys.
+
+export const backupAlerts = (selector: string): AlertRule[] => [
+  {
+    alert: 'GantryBackupOverdue',
+    severity: 'warning',
+    expr: `max by (namespace, gantry_cluster, node_id) (gantry_backup_overdue_seconds{${selector}}) > ${THRESHOLD}`,
+    for: '1m',
+    threshold: { value: 1800, unit: 'seconds', of: 'the time since a backup was due' },
+    summary: 'The last good backup of {{ $labels.node_id }} is too old.',
+    description:
+      'The next one is overdue. Newer messages cannot be restored, and the brokers keep them until their disks fill up.',
+    action:
+      'The condition `BackedUp` in `kubectl describe rocketmqcluster` says why backups fail: correct the Secret, the bucket or the network. If the folder belongs to another cluster, choose another prefix. Brokers try again every half minute. If nothing fails and `gantry_backup_written_bytes_total` grows, a large backup is still being copied. `gantry_backup_age_seconds` has the age of the last good one. See [backups](../guides/backup.md).',
+  },
+  {
+    alert: 'GantryEncryptionKeyMissing',
+    severity: 'warning',
+    expr: `max by (namespace, gantry_cluster, pod, data) (gantry_encryption_key_missing{${selector}}) > 0`,
+    for: '5m',
+    summary: '{{ $labels.pod }} lacks an encryption key for {{ $labels.data }}.',
+    description:
+      'It refuses the passwords that need the key, or cannot restore some backups or read some tiered messages.',
+    action:
+      'The log of the broker names the key. Add it to the Secret of `encryption`, or give it up with the line `lost ID`. See [a missing key](../guides/encryption.md#a-missing-or-wrong-key).',
+  },
+];
 
 /** `selector` comes from `seriesOf`. `closed` is a regular expression for the read-only groups. */
 export function clusterAlerts(selector: string, closed?: string): AlertRule[] {

@@ -5,12 +5,11 @@
 
 import { createHash } from 'node:crypto';
 import type { Dashboard } from './dashboard.ts';
-import { withoutSlaves } from './masters.ts';
 import { proxyRow } from './proxies.ts';
 import { incoming } from './recording-rules.ts';
 import { replicationRow } from './replication.ts';
+import { type MonitoredCluster, seriesOf, withoutSlaves } from './series.ts';
 import { siteRow } from './sites.ts';
-import { type MonitoredCluster, seriesOf } from './target-labels.ts';
 import { tenantRow } from './tenants.ts';
 import { tieringRow } from './tiering.ts';
 

@@ -3,8 +3,8 @@
  * which each broker refuses sends: 90 % by default, and more on a large disk.
  */
 import { DISK_MARGINS, REMOVAL_SHOWN_MS, USUAL_REFUSE_RATIO } from '../../admin/mod.ts';
-import { withoutSlaves } from './masters.ts';
 import { type AlertRule, type RecordingRule, THRESHOLD } from './rule.ts';
+import { withoutSlaves } from './series.ts';
 
 const POD = 'namespace, gantry_cluster, component, pod';
 const FORECAST_HOURS = 12;

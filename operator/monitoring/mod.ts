@@ -12,6 +12,6 @@ export {
   LOCAL_RUNBOOK_URL,
   type RuleGroup,
 } from './rule.ts';
+export { relabelings } from './series.ts';
 export { clusterRules, dashboards, operatorRules } from './tables.ts';
-export { relabelings } from './target-labels.ts';
 export { highestValueOf, unusedTunings } from './tuning.ts';

@@ -9,8 +9,8 @@ import { formatDashboard } from './dashboard.ts';
 import { selectorsIn } from './fixtures/promql.ts';
 import { dashboardMap, podMonitor, prometheusRule } from './objects.ts';
 import { ALERTS_PAGE, formatGroups, queryOf, THRESHOLD } from './rule.ts';
+import { TARGET_LABELS } from './series.ts';
 import { clusterRules, dashboards as ofAllClusters, operatorRules } from './tables.ts';
-import { TARGET_LABELS } from './target-labels.ts';
 
 const watched = { namespace: 'mq', name: 'orders' };
 

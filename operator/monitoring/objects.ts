@@ -13,8 +13,8 @@ import { dashboardOf } from './cluster-dashboard.ts';
 import { formatDashboard } from './dashboard.ts';
 import type { WantedGroups } from './replication.ts';
 import { formatGroups } from './rule.ts';
+import { relabelings } from './series.ts';
 import { clusterRules } from './tables.ts';
-import { relabelings } from './target-labels.ts';
 import { tuneGroups } from './tuning.ts';
 
 /** Name of the port that serves `/metrics`, in the pods of all components. */

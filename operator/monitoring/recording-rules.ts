@@ -1,7 +1,7 @@
 /** Recording rules: the series that dashboards draw, by cluster. System topics are not counted. */
 import { diskRecordings } from './disks.ts';
-import { onceForEachGroup } from './masters.ts';
 import type { RecordingRule } from './rule.ts';
+import { onceForEachGroup } from './series.ts';
 
 const byCluster = 'sum by (namespace, gantry_cluster)';
 

@@ -1,15 +1,13 @@
 /** All groups of rules and all dashboards, for clusters and for the operator. */
-import { backupAlerts } from './backup-alerts.ts';
-import { clusterAlerts } from './cluster-alerts.ts';
+import { backupAlerts, clusterAlerts } from './cluster-alerts.ts';
 import { clusterDashboard } from './cluster-dashboard.ts';
-import { conditionAlerts } from './condition-alerts.ts';
 import type { Dashboard } from './dashboard.ts';
-import { operatorAlerts } from './operator-alerts.ts';
+import { conditionAlerts, operatorAlerts } from './operator-alerts.ts';
 import { operatorDashboard } from './operator-dashboard.ts';
 import { recordingRules } from './recording-rules.ts';
 import { replicationRules, type WantedGroups } from './replication.ts';
 import type { RuleGroup } from './rule.ts';
-import { type MonitoredCluster, seriesOf } from './target-labels.ts';
+import { type MonitoredCluster, seriesOf } from './series.ts';
 import { tenantAlerts } from './tenants.ts';
 import { tieringAlerts } from './tiering.ts';
 

@@ -1,7 +1,7 @@
 /** The alerts and the dashboard row of tiered storage. */
 import type { Dashboard, Panel } from './dashboard.ts';
-import { withoutSlaves } from './masters.ts';
 import { type AlertRule, THRESHOLD } from './rule.ts';
+import { withoutSlaves } from './series.ts';
 
 const GUIDE = '../guides/tiered-storage.md#when-the-bucket-fails';
 const POD = 'namespace, gantry_cluster, pod';

@@ -14,6 +14,7 @@ import {
   dashboardObjects,
   dashboardRoutes,
   labels,
+  type Metadata,
   publicUrlOf,
   type RocketMQCluster,
 } from '../../../manifest/mod.ts';
@@ -28,12 +29,13 @@ import {
 } from '../../kube/mod.ts';
 import { nextPasswords } from '../../security/passwords.ts';
 import { updateSecret } from '../../security/secret.ts';
-import { findNameServers } from '../../workloads/core/observe.ts';
-import { withPodUser } from '../../workloads/core/pod-user.ts';
+import { findNameServers, podsOfComponent } from '../../workloads/core/observe.ts';
+import { withWarning } from '../../workloads/core/pod-events.ts';
+import { podFacts } from '../../workloads/core/pod-facts.ts';
+import { withPodUser } from '../../workloads/core/reconciler.ts';
 import { keepRoutes, type Routing } from '../../workloads/core/routes.ts';
 import { applyAll } from '../../workloads/core/stages.ts';
 import { keepManagedList } from './managed.ts';
-import { whyNotReady } from './readiness.ts';
 
 export interface KeptDashboard {
   readonly status: ClusterStatus['dashboard'];
@@ -174,4 +176,36 @@ async function unlessFailed(context: Context, work: () => Promise<Progress>): Pr
     if (isBug(error) || !(error instanceof Error)) throw error;
     return { problems: [error.message], requeueAfterMs: Infinity };
   }
+}
+
+// Judges a dashboard by its Deployment and its pods.
+
+interface LiveDeployment extends KubeObject {
+  readonly status?: {
+    readonly observedGeneration?: number;
+    readonly replicas?: number;
+    readonly updatedReplicas?: number;
+    readonly readyReplicas?: number;
+    readonly conditions?: readonly { readonly type: string; readonly message?: string }[];
+  };
+}
+
+async function whyNotReady(cluster: Metadata, context: Context): Promise<string[]> {
+  const key = { namespace: cluster.namespace, name: dashboardNames(cluster).name };
+  const { metadata, status = {} } =
+    context.caches.of<LiveDeployment>(resources.deployments).find(key) ?? {};
+  const isOne = [status.replicas, status.updatedReplicas, status.readyReplicas].every(
+    (count) => count === 1,
+  );
+  if (isOne && status.observedGeneration === metadata?.generation) return [];
+  const refusal = status.conditions?.find(({ type }) => type === 'ReplicaFailure')?.message;
+  if (refusal !== undefined) return [refusal];
+  const starting = podsOfComponent('dashboard', cluster, context)
+    .filter((pod) => pod.status?.phase !== 'Failed')
+    .map(podFacts)
+    .find(({ isReady, isDeleting }) => !isReady && !isDeleting);
+  const pod = starting && (await withWarning(context, cluster.namespace, starting));
+  return [
+    pod?.trouble === undefined ? 'its pod is starting' : `${pod.name}: ${pod.trouble.message}`,
+  ];
 }

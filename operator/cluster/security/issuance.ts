@@ -4,11 +4,7 @@
  * request.
  */
 import { type Context, type KubeObject, keyOf, resources } from '../../kube/mod.ts';
-import {
-  type AddOnCondition,
-  currentConditions,
-  wordsOf,
-} from '../../workloads/core/add-on-conditions.ts';
+import { type AddOnCondition, currentConditions, wordsOf } from '../../workloads/core/add-ons.ts';
 import type { Stalled } from '../plan.ts';
 
 /** A Certificate or a CertificateRequest. */

@@ -1,7 +1,7 @@
 /** The input and the result of each step that reconciles one of a cluster's Secrets. */
 import type { ClusterStatus, RocketMQCluster } from '../../../manifest/mod.ts';
 import type { Context, KubeObject } from '../../kube/mod.ts';
-import type { ServedKinds } from '../../workloads/core/served-kinds.ts';
+import type { ServedKinds } from '../../workloads/core/add-ons.ts';
 import type { LiveChild } from '../components.ts';
 import type { Stalled } from '../plan.ts';
 

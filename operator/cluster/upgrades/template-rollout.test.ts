@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { LiveComponent } from '../components.ts';
-import { templateRolloutOf } from './template-rollout.ts';
-import { type LiveCluster, waitForTurn } from './upgrade-order.ts';
+import { type LiveCluster, templateRolloutOf, waitForTurn } from './upgrade-order.ts';
 
 const [OLD, NEW] = ['1.0.0', '1.1.0'];
 const SINCE = '2026-01-01T12:00:00Z';

@@ -2,12 +2,13 @@
  * Decides in which order clusters are upgraded after an operator upgrade. This concerns clusters whose
  * spec names no version. They get the operator's version one at a time, and each must be ready for a
  * while before the next begins. So a faulty version affects only one cluster. Clusters that only get
- * new pod templates (`template-rollout.ts`) wait in the same queue. Pure.
+ * new pod templates wait in the same queue. Pure.
  */
 import { annotations, type ClusterStatus, type ReasonOf } from '../../../manifest/mod.ts';
 import { type KubeObject, timeText } from '../../kube/mod.ts';
 import type { Release } from '../../workloads/core/release.ts';
-import type { TemplateRollout } from './template-rollout.ts';
+import { hasTurn, isOfFormerOperator } from '../../workloads/core/rendered-by.ts';
+import { type LiveComponent, liveChild } from '../components.ts';
 import { isOpen } from './upgrade-window.ts';
 
 export interface LiveCluster extends KubeObject {
@@ -165,4 +166,36 @@ function nameOf({ metadata }: LiveCluster): string {
 
 function byName(one: LiveCluster, other: LiveCluster): number {
   return nameOf(one) < nameOf(other) ? -1 : 1;
+}
+
+// Rolls out the pod templates of a new operator version to a cluster, one component at a time. If a
+// component's templates have not changed, it reports that in its first reconcile and is skipped.
+
+export interface TemplateRollout {
+  /** The component to update next; undefined while another component is being updated. */
+  readonly next?: LiveComponent | undefined;
+  readonly isUnderWay: boolean;
+  /** When the last component finished its update; 0 if none has finished. */
+  readonly endedMs: number;
+}
+
+/** `components` must be in upgrade order. A component is updated only when it is ready. */
+export function templateRolloutOf(
+  components: readonly LiveComponent[],
+  operator: string,
+): TemplateRollout {
+  const left = components.filter((one) => isOfFormerOperator(one, operator) && !isAtRest(one));
+  if (left.some((one) => hasTurn(one, operator))) return { isUnderWay: true, endedMs: 0 };
+  const next = left.find((one) => liveChild(one).isReady);
+  const ends = components
+    .filter((one) => hasTurn(one, operator) && !isOfFormerOperator(one, operator))
+    .flatMap(({ status }) => status?.renderedBy?.since ?? [])
+    .map((since) => Date.parse(since));
+  return { next, isUnderWay: next !== undefined && ends.length > 0, endedMs: Math.max(0, ...ends) };
+}
+
+/** Whether the component is paused, suspended or being deleted. Other components do not wait for it. */
+function isAtRest({ metadata, status }: LiveComponent): boolean {
+  const isPaused = metadata.annotations?.[annotations.paused.name] === 'true';
+  return isPaused || status?.phase === 'Suspended' || metadata.deletionTimestamp !== undefined;
 }

@@ -1,15 +1,17 @@
 /**
- * Observes the facts that only topics need: the contents of queues that will be removed, and the
- * topic's state on the broker groups that it will leave.
+ * Observes the facts that only topics need: the contents of queues that will be removed or deleted,
+ * and the topic's state on the broker groups that it will leave.
  */
 import type { Topic, TopicStatus } from '../../../manifest/mod.ts';
 import type { Found, TopicContents, TopicSettings } from '../../admin/mod.ts';
 import type { Context } from '../../kube/mod.ts';
+import { approvalCommand, isApproved } from '../../workloads/core/gates.ts';
 import type { GroupPlace } from '../core/cluster-view.ts';
 import type { LiveEntity } from '../core/kind.ts';
 import type { BrokerView, Seen } from '../core/observe.ts';
-import { DELETION_WAIT_MS } from '../core/removal.ts';
+import { DELETION_WAIT_MS, isEnding } from '../core/removal.ts';
 import { whyForeign } from '../core/scope.ts';
+import { unreadOf } from './closed-queues.ts';
 import { type LeavingBroker, type LeavingPlan, NOTHING_LEFT, planLeaving } from './leaving.ts';
 import { settingsOf } from './settings.ts';
 import { planShrink, type Shrink, shrinking } from './shrink.ts';
@@ -92,7 +94,7 @@ function askAll(
   );
 }
 
-export async function contentsOf(
+async function contentsOf(
   brokers: readonly BrokerView<TopicSettings>[],
   topic: string,
   { access, signal }: Context,
@@ -104,4 +106,30 @@ export async function contentsOf(
     }),
   );
   return new Map(contents);
+}
+
+// A deleted `Topic` keeps its topic while messages are unread, unless a person gives them up.
+
+const NAMED_MAX = 5;
+
+export async function withUnread(
+  { kind, metadata }: LiveTopic,
+  topic: string,
+  seen: Seen<TopicSettings>,
+  context: Context,
+): Promise<Seen<TopicSettings>> {
+  const { observed, scope } = seen;
+  const step = `delete-${metadata.uid.slice(0, 8)}`;
+  const isDeleted = isEnding(observed) && observed.isRetained !== true;
+  if (!isDeleted || isApproved(step, metadata)) return seen;
+  const holders = observed.brokers.filter(({ found }) => found !== 'none');
+  const contents = await contentsOf(holders, topic, context);
+  const isShown = (group: string) => whyForeign(scope, group) === undefined;
+  const present = [...contents].filter(([, found]) => found !== 'none');
+  const unread = present.flatMap(([broker]) => unreadOf(broker, 0, contents, isShown));
+  if (unread.length === 0) return seen;
+  const named = [...unread.slice(0, NAMED_MAX), ...(unread.length > NAMED_MAX ? ['…'] : [])];
+  const command = approvalCommand(step, metadata, kind);
+  const kept = `it is deleted when all is read: ${named.join('; ')}. To delete it now, run ${command}. To keep it, set deletionPolicy: Retain`;
+  return { ...seen, observed: { ...observed, kept } };
 }

@@ -13,12 +13,16 @@ import { type Scope, whyForeign } from '../core/scope.ts';
 import { withRefusals } from '../core/status.ts';
 import { afterGrants, keepGrants } from './grants.ts';
 import { NOTHING_LEFT } from './leaving.ts';
-import { type LiveTopic, leavingPlaces, observeRemovals, type Removals } from './observe.ts';
+import {
+  type LiveTopic,
+  leavingPlaces,
+  observeRemovals,
+  type Removals,
+  withUnread,
+} from './observe.ts';
 import { planTopic } from './plan.ts';
 import { Readers } from './readers.ts';
-import { reportRemovals } from './report.ts';
-import { topicStatus } from './status.ts';
-import { withUnread } from './unread.ts';
+import { reportRemovals, topicStatus } from './status.ts';
 
 const AWAITED_POLL_MS = 30_000;
 

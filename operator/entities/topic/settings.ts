@@ -21,7 +21,7 @@ const PERMISSIONS = { ReadWrite: 6, ReadOnly: 4, None: 0 } as const satisfies Re
 export function settingsOf(topic: Topic): TopicSettings {
   const { messageType, permission, queues, idempotent, quota } = topic.spec;
   const limits = limitsOf(quota).map(([name, limit]) => [`quota.${name}`, `${limit}`] as const);
-  // Omit the attribute if it is off, so that older brokers and RocketMQ brokers accept the topic.
+  // Omit the attribute if it is off, so that RocketMQ brokers accept the topic.
   const attributes = { ...attributesOf(topic.spec), ...(idempotent && { [IDEMPOTENT]: 'true' }) };
   return {
     topic: topicName(topic),

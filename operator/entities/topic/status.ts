@@ -4,8 +4,9 @@
  * `brokerStatus` also records which broker groups got the topic. An entry stays until the topic is gone
  * from that group or is no longer managed. It stays even if the broker does not answer.
  */
-import type { TopicStatus } from '../../../manifest/mod.ts';
+import type { EventReason, TopicStatus } from '../../../manifest/mod.ts';
 import type { TopicSettings } from '../../admin/mod.ts';
+import type { Context } from '../../kube/mod.ts';
 import type { Seen } from '../core/observe.ts';
 import { isManaging, type LiveTopic, listedGroups } from './observe.ts';
 import type { TopicPlan } from './plan.ts';
@@ -43,7 +44,7 @@ export function topicStatus(
   };
 }
 
-export function departedGroups({ object, seen }: TopicFacts): readonly string[] {
+function departedGroups({ object, seen }: TopicFacts): readonly string[] {
   const { groups } = seen.cluster;
   // An empty list of groups means that the cluster's state is unknown, not that all have left.
   if (!isManaging(seen) || groups.length === 0) return [];
@@ -76,4 +77,49 @@ function brokerEntries(facts: TopicFacts, { actions, leaving }: TopicPlan): Brok
 
 function entryOf(name: string, { readQueues, writeQueues }: TopicSettings): BrokerEntry {
   return { name, readQueues, writeQueues };
+}
+
+// Events for the removal of queues and broker groups: when it begins and when it is done.
+
+type TopicEvent = readonly [reason: EventReason, message: string];
+
+export function reportRemovals(facts: TopicFacts, plan: TopicPlan, { events }: Context): void {
+  const { status: _status, ...object } = facts.object;
+  for (const [reason, message] of [...shrinkEvents(facts, plan), ...leavingEvents(facts, plan)]) {
+    events.record(object, { type: 'Normal', reason, action: 'SyncTopic', message });
+  }
+}
+
+function shrinkEvents({ object }: TopicFacts, { shrink }: TopicPlan): TopicEvent[] {
+  const was = object.status?.shrink;
+  if (was === undefined && shrink !== undefined) {
+    const message = `The surplus queues among ${shrink.readQueues} are closed for writing`;
+    return [['QueueShrinkStarted', message]];
+  }
+  if (was === undefined || shrink !== undefined) return [];
+  return [['QueueShrinkFinished', `The surplus queues among ${was.readQueues} are removed`]];
+}
+
+function leavingEvents(facts: TopicFacts, { leaving }: TopicPlan): TopicEvent[] {
+  const { object, name } = facts;
+  const known = (object.status?.leaving ?? []).map(({ name: group }) => group);
+  const begun = leaving.status.filter((one) => !known.includes(one.name));
+  const kept = `The topic "${name}" is not managed any more`;
+  return [
+    ...begun.map(({ name: group }): TopicEvent => {
+      return [
+        'LeavingSet',
+        `The topic "${name}" will be removed from ${group} when all of it is read`,
+      ];
+    }),
+    ...leaving.released.map(
+      (group): TopicEvent => ['Released', `${kept} on ${group}, which keeps it`],
+    ),
+    ...leaving.removed.map(
+      (group): TopicEvent => ['Removed', `The topic "${name}" was removed from ${group}`],
+    ),
+    ...departedGroups(facts).map((group): TopicEvent => {
+      return ['Released', `${kept} on ${group}: it has left the cluster`];
+    }),
+  ];
 }

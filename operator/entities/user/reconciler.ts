@@ -12,9 +12,10 @@ import {
   type Stall,
   writeStatus,
 } from '../../kube/mod.ts';
+import { findSecret } from '../../security/secret.ts';
 import { act } from '../core/act.ts';
 import type { EntityPlan } from '../core/actions.ts';
-import { clusterView } from '../core/cluster-view.ts';
+import { type ClusterView, clusterView } from '../core/cluster-view.ts';
 import { nameForClients } from '../core/duplicates.ts';
 import type { EntityKind, LiveEntity } from '../core/kind.ts';
 import type { Observed, Seen, Wanted } from '../core/observe.ts';
@@ -26,7 +27,6 @@ import type { LiveTenant } from '../core/tenancy.ts';
 import { type Claim, findClaim } from './claim.ts';
 import { credentialsOf, type UserCredentials } from './credentials.ts';
 import { membershipOf, usersOn } from './membership.ts';
-import { findReservation } from './reserved-names.ts';
 import { withRevocation } from './revocation.ts';
 import { differences, settingsOf } from './settings.ts';
 import { findDoneRequest, noteStandby } from './standby.ts';
@@ -201,4 +201,28 @@ function restricted(
 ): Observed<WholeUser> {
   const mayAdopt = observed.mayAdopt && (scope.isTrusted || scope.own !== undefined);
   return { ...observed, mayAdopt, unusable: observed.unusable ?? problem };
+}
+
+// The users that the Secrets of a cluster define. Brokers let no request change or delete them.
+
+async function findReservation(
+  name: string,
+  { namespace, security }: ClusterView,
+  context: Context,
+): Promise<Stall | undefined> {
+  if (security?.auth.enabled !== true) return undefined;
+  const { adminSecretName, serverSecretName } = security.auth;
+  // Each kind of server signs in as `user@role`.
+  const candidates = [
+    [adminSecretName, name],
+    [serverSecretName, name.split('@')[0]],
+  ];
+  for (const [secretName, username] of candidates) {
+    if (secretName === undefined) continue;
+    const secret = await findSecret(context, { namespace, name: secretName });
+    if (secret?.data['username']?.trim() !== username) continue;
+    const message = `the user "${name}" belongs to the cluster, whose Secret "${secretName}" defines it: delete this User, and make one with another name`;
+    return { reason: 'Conflict', message };
+  }
+  return undefined;
 }

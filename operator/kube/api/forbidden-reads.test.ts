@@ -3,8 +3,7 @@ import { type Runtime, sleep } from '../../../runtime/mod.ts';
 import { simulated } from '../../../simulation/mod.ts';
 import { resources } from '../objects/resources.ts';
 import { ApiServer } from './api-server.ts';
-import { kubeClient } from './client.ts';
-import { ForbiddenReads } from './forbidden-reads.ts';
+import { ForbiddenReads, kubeClient } from './client.ts';
 import type { Transport } from './transport.ts';
 
 function refusing(runtime: Runtime, status: number) {

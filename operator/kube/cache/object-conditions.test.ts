@@ -10,7 +10,7 @@ import type { Transport } from '../api/transport.ts';
 import type { KubeObject, ObjectMeta } from '../objects/object.ts';
 import { type Resource, resources } from '../objects/resources.ts';
 import { Reconcilers, type ReconcilersOptions } from '../reconciling/reconcilers.ts';
-import { objectsNeedingAction } from './object-conditions.ts';
+import { objectsNeedingAction } from './object-metrics.ts';
 
 const { rocketMQClusters, topics, brokerSets } = resources;
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { KubeObject } from '../objects/object.ts';
-import { countPhases, countStalled } from './object-counts.ts';
+import { countPhases, countStalled } from './object-metrics.ts';
 
 const object = (status?: object): KubeObject => ({
   apiVersion: 'v1',

@@ -22,10 +22,8 @@ import type { ApiServer } from '../api/api-server.ts';
 import { completed } from '../api/client.ts';
 import { errorOf, errorOfWatch, isDone, type Page, requirePage } from '../api/responses.ts';
 import { KubeError } from '../errors.ts';
-import { isKubeObject, type KubeObject } from '../objects/object.ts';
-import { includesVersion } from '../objects/resource-version.ts';
+import { includesVersion, isKubeObject, type KubeObject } from '../objects/object.ts';
 import { collectionPath, MANAGED_BY_LABEL, type Resource } from '../objects/resources.ts';
-import { slimObject } from './slim-object.ts';
 import { ALL, type Scope, type Store } from './store.ts';
 
 /** Why a watch was interrupted; a label of the metric. */
@@ -302,4 +300,20 @@ function causeOf({ status, reason }: KubeError): RestartCause {
 
 function excerpt(line: string): string {
   return line.length <= 80 ? line : `${line.slice(0, 80)}…`;
+}
+
+// Shrinks an object for the cache, by removing `managedFields` and the last applied manifest of
+// `kubectl`. The operator never reads these fields, and they are often more than half of the object.
+
+const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
+
+/** Changes `object` in place. This is safe because it was just parsed and is not shared yet. */
+function slimObject<T extends KubeObject>(object: T): T {
+  const metadata = object.metadata as {
+    managedFields?: unknown;
+    annotations?: Record<string, string>;
+  };
+  delete metadata.managedFields;
+  delete metadata.annotations?.[LAST_APPLIED];
+  return object;
 }

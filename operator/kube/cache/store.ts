@@ -6,8 +6,7 @@
  * decrease: older events are repetitions and are ignored.
  */
 
-import { type Key, type KubeObject, keyOf, keyText } from '../objects/object.ts';
-import { includesVersion } from '../objects/resource-version.ts';
+import { includesVersion, type Key, type KubeObject, keyOf, keyText } from '../objects/object.ts';
 import type { Cache } from './caches.ts';
 
 /** A namespace, or `ALL`. */

@@ -7,7 +7,7 @@ import type { OperatorMeter } from '../../metrics.ts';
 import type { KubeObject } from '../objects/object.ts';
 import { type Resource, resources } from '../objects/resources.ts';
 import type { Cache, Caches } from './caches.ts';
-import { backupChecks, certificateExpiries, countPhases, countStalled } from './object-counts.ts';
+import { backupChecks, certificateExpiries, countPhases, countStalled } from './object-metrics.ts';
 import { Reflector, type ReflectorHooks, type ReflectorParts } from './reflector.ts';
 import { ALL, type Scope, Store } from './store.ts';
 

@@ -10,8 +10,7 @@ import { readFileSync } from 'node:fs';
 import type { RequestOptions } from 'node:https';
 import { KubeConfig } from '@kubernetes/client-node';
 import { CredentialsError } from '../errors.ts';
-import { ConnectionPool } from './connection-pool.ts';
-import type { Identity } from './credentials.ts';
+import { ConnectionPool, type Identity } from './credentials.ts';
 
 /** If several files define a value, the first file wins, as in `kubectl`. */
 export function kubeconfigIdentity(files: readonly string[]): Identity {

@@ -8,8 +8,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CredentialsError } from '../errors.ts';
-import { ConnectionPool } from './connection-pool.ts';
-import type { CredentialSources, Identity } from './credentials.ts';
+import { ConnectionPool, type CredentialSources, type Identity } from './credentials.ts';
 
 interface Material {
   readonly token: string;

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { includesVersion } from './resource-version.ts';
+import { includesVersion } from './object.ts';
 
 test('versions are ordered as numbers, however long', async () => {
   const anyVersion = fc.bigInt({ min: 0n, max: 2n ** 80n });

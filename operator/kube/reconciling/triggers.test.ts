@@ -4,7 +4,7 @@ import type { KubeObject, ObjectMeta } from '../objects/object.ts';
 import { resources } from '../objects/resources.ts';
 import { priorities } from '../scheduling/fair-queue.ts';
 import type { Reconciler } from './reconciler.ts';
-import { triggersOf } from './triggers.ts';
+import { triggersOf } from './reconcilers.ts';
 
 const { topics, configMaps, pods, claims } = resources;
 

@@ -6,7 +6,7 @@ import { silentLog } from '../../../test/fakes/silent-log.ts';
 import type { ClusterAccess } from '../../admin/mod.ts';
 import { operatorMeter } from '../../metrics.ts';
 import { ApiServer } from '../api/api-server.ts';
-import { ForbiddenReads } from '../api/forbidden-reads.ts';
+import { ForbiddenReads } from '../api/client.ts';
 import { platformOf } from '../api/platform.ts';
 import { WriteExpectations } from '../cache/expectations.ts';
 import { ALL, Store } from '../cache/store.ts';

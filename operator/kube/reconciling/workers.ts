@@ -15,9 +15,8 @@ import {
 import type { ClusterAccess } from '../../admin/mod.ts';
 import type { OperatorMeter } from '../../metrics.ts';
 import type { ApiServer } from '../api/api-server.ts';
-import { kubeClient } from '../api/client.ts';
+import { type ForbiddenReads, kubeClient } from '../api/client.ts';
 import type { Events } from '../api/events.ts';
-import type { ForbiddenReads } from '../api/forbidden-reads.ts';
 import type { Platform } from '../api/platform.ts';
 import type { Caches } from '../cache/caches.ts';
 import type { WriteExpectations } from '../cache/expectations.ts';

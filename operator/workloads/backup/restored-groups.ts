@@ -17,7 +17,7 @@ import {
   type Unusable,
   withGroups,
 } from '../../../manifest/mod.ts';
-import { approvalCommand, isApproved } from '../core/approvals.ts';
+import { approvalCommand, isApproved } from '../core/gates.ts';
 import type { Group } from './group.ts';
 
 const LEFT_OUT_CHARACTERS_MAX = 8192;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { GroupRestore } from '../../../manifest/mod.ts';
-import { backupFactsOf } from '../../admin/backup-facts.ts';
+import { backupFactsOf } from '../../admin/facts.ts';
 import { stampConditions } from '../../kube/mod.ts';
 import { exampleFacts, exampleGroup, exampleSet } from '../brokerset/fixtures/observed.ts';
 import { examplePod } from '../core/fixtures/facts.ts';

@@ -1,20 +1,22 @@
 /** Computes the `broker.conf` of each broker group. Pure. */
-
 import {
+  type BrokerSetSpec,
   brokerProperties,
+  flushOf,
   type KeyTable,
   type Properties,
   usersInEnvironment,
 } from '../../../manifest/mod.ts';
-import { checkProperties } from '../core/settings/refused-settings.ts';
+import { checkProperties } from '../core/settings/live-settings.ts';
 import {
+  brokerCount,
   hasObjects,
   type Observed,
   type ObservedGroup,
   specOf,
   waitsForLeader,
 } from './observed.ts';
-import { asFarAsReached, flushFor } from './reached-copies.ts';
+import { inSyncOf } from './replication.ts';
 import type { ScalingPlan } from './scaling/plan.ts';
 import { siteProperties } from './site.ts';
 import { tierOptionsOf } from './tiering/options.ts';
@@ -85,4 +87,50 @@ function heartbeatIn(file: Properties | undefined): number | undefined {
 
 function isRendered(group: ObservedGroup): boolean {
   return group.foreign === undefined && (group.isWanted || hasObjects(group));
+}
+
+// Some options rely on the number of copies. While a group grows, they follow the copies that it has,
+// and not those that its spec asks for.
+
+const MIN = 'minInSyncReplicas';
+const TOTAL = 'totalReplicas';
+
+function asFarAsReached(wanted: Properties, group: ObservedGroup): Properties {
+  return {
+    ...wanted,
+    ...(MIN in wanted && { [MIN]: String(reachedMin(Number(wanted[MIN]), group)) }),
+    ...(TOTAL in wanted && { [TOTAL]: String(reachedTotal(group)) }),
+  };
+}
+
+/** If `flush` is left out, a single broker keeps waiting for its disk until it has a replica. */
+function flushFor(group: ObservedGroup, spec: BrokerSetSpec): ReturnType<typeof flushOf> {
+  const { file } = group;
+  const hasHadReplica = Number(file?.[TOTAL] ?? 1) > 1 || (inSyncOf(group) ?? 0) > 1;
+  const staysSync = file?.['flushDiskType'] === 'SYNC_FLUSH' && !hasHadReplica;
+  return spec.flush ?? (staysSync ? 'Sync' : flushOf(spec));
+}
+
+/**
+ * Raises `minInSyncReplicas` only after enough replicas are in sync, because the master would refuse
+ * messages until then. A new group gets the wanted value at once, because it has no senders.
+ */
+function reachedMin(min: number, group: ObservedGroup): number {
+  const { file } = group;
+  const before = Number(file?.[MIN] ?? 1);
+  return file === undefined || min <= before || (inSyncOf(group) ?? 0) >= min ? min : before;
+}
+
+/**
+ * Controllers that have lost their data wait for `totalReplicas` brokers. It counts only brokers that
+ * have been in sync, so that a new or restored group waits for none that has no messages. It falls when
+ * a broker has been removed.
+ */
+function reachedTotal(group: ObservedGroup): number {
+  const before = Number(group.file?.[TOTAL] ?? 1);
+  // A broker of a former version refuses a change of the option while it runs.
+  if (group.brokers.some(({ facts }) => facts?.former !== undefined)) return before;
+  const answering = group.brokers.filter(({ facts }) => facts !== undefined);
+  const inSync = Math.min(answering.length, inSyncOf(group) ?? 0);
+  return Math.min(Math.max(before, inSync), brokerCount(group) ?? before);
 }

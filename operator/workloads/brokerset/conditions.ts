@@ -1,5 +1,6 @@
 /** The conditions of a broker set: those of every workload, plus replication and drains. Pure. */
 
+import { DISK_MARGINS, describeCause, isNearRefusal } from '../../../admin/mod.ts';
 import {
   type BrokerSet,
   hasElections,
@@ -20,7 +21,7 @@ import {
 } from '../core/conditions.ts';
 import { evictedStall } from '../core/pod-events.ts';
 import { evictionCondition, spreadCondition } from '../core/risks.ts';
-import { isServing, whyNotServing } from '../core/unit.ts';
+import { isServing, isSilent, whyNotServing } from '../core/unit.ts';
 import { findEvictionBlock } from './budget.ts';
 import { growthConditions } from './capacity/status.ts';
 import { evictionsOf } from './lost-pods.ts';
@@ -35,7 +36,6 @@ import {
 } from './observed.ts';
 import { isRisky, type Plan, workloadOf } from './plan.ts';
 import { inSyncOf, isMasterUnknown, lacksReplicas, whyLacking } from './replication.ts';
-import { retentionConditions } from './retention.ts';
 import { findLeftBehind } from './scaling/following.ts';
 import { awaitsBrokers } from './scaling/new-groups.ts';
 import { isReturning, isStartingToLeave } from './scaling/witnesses.ts';
@@ -343,4 +343,53 @@ function whyUnwritable(
   const blocker = facts?.retention?.blocker;
   const held = blocker === undefined ? '' : `, and its oldest messages stay for ${blocker}`;
   return `the disk${size} is ${used} % full${held}. Raise storage.size, or keep messages for a shorter time`;
+}
+
+// The conditions about disks that cannot be freed, and about messages that were removed unread.
+
+const NAMED_MAX = 5;
+const FILLING = { type: 'DiskFilling', status: 'True', reason: 'Blocked' } as const;
+const REMOVED = { type: 'MessagesRemoved', status: 'True', reason: 'Unread' } as const;
+const WARNINGS = [FILLING, REMOVED];
+
+function retentionConditions({ groups, conditions: before }: Observed): StatedCondition[] {
+  const conditions: StatedCondition[] = [];
+  const blocked = groups.flatMap(describeBlockedDisk);
+  if (blocked.length > 0) {
+    const message = summarize(blocked);
+    conditions.push({ ...FILLING, message });
+  }
+  const removals = groups.flatMap(describeRemovals);
+  if (removals.length > 0) {
+    const message = summarize(removals);
+    conditions.push({ ...REMOVED, message });
+  }
+  const isUnknown = groups.some((one) => one.facts === undefined && one.brokers.some(isSilent));
+  // Only an answer ends a warning.
+  const kept = WARNINGS.flatMap((warning) => {
+    const last = before.find(({ type }) => type === warning.type);
+    const isStated = conditions.some(({ type }) => type === warning.type);
+    return last && isUnknown && !isStated ? [{ ...warning, message: last.message }] : [];
+  });
+  return [...conditions, ...kept];
+}
+
+/** The text has no percentage, so that a filling disk causes no writes to the API server. */
+function describeBlockedDisk({ facts, name }: ObservedGroup): string[] {
+  if (facts?.retention?.blocker === undefined) return [];
+  const { blocker, refuseRatio, usedRatio = 0 } = facts.retention;
+  if (!isNearRefusal(usedRatio, refuseRatio, DISK_MARGINS.filling)) return [];
+  return [`the disk of ${name} is nearly full, and its oldest messages stay for ${blocker}`];
+}
+
+function describeRemovals({ facts, name }: ObservedGroup): string[] {
+  return (facts?.retention?.removals ?? []).map(
+    ({ cause, count, group, topic }) =>
+      `${name} removed ${count} messages of group ${group} in topic ${topic} ${describeCause(cause)}`,
+  );
+}
+
+function summarize(texts: readonly string[]): string {
+  const more = texts.length > NAMED_MAX ? ['`gantry admin doctor` names more'] : [];
+  return [...texts.slice(0, NAMED_MAX), ...more].join('; ');
 }

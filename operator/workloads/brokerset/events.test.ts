@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { BrokerSetStatus } from '../../../manifest/mod.ts';
-import { eventsOf } from './events.ts';
 import { type Group, reconciled } from './fixtures/replicated.ts';
+import { eventsOf } from './status.ts';
 
 const statusOf = (group: Group) => reconciled([group]).status;
 const said = (before: BrokerSetStatus | undefined, after: BrokerSetStatus) =>

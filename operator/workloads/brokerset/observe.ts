@@ -14,8 +14,12 @@ import {
 import { type Context, controllerOf, type KubeObject, resources } from '../../kube/mod.ts';
 import { holdsMessages, withBuckets } from '../backup/groups.ts';
 import { listLeftOut, nextRestore } from '../backup/restored-groups.ts';
-import { findBrokersToAdopt, findNotAdopted, undrainedOfSet } from '../claims/adoption.ts';
-import type { UndrainedGroup } from '../claims/undrained.ts';
+import {
+  findBrokersToAdopt,
+  findNotAdopted,
+  type UndrainedGroup,
+  undrainedOfSet,
+} from '../claims/undrained.ts';
 import type { ClaimFacts } from '../core/claim-facts.ts';
 import {
   claimsOf,
@@ -56,8 +60,8 @@ import {
 } from './observed.ts';
 import { hasStayingSet, type LiveBrokerSet, readOtherSets } from './other-sets.ts';
 import { withReplicas } from './replication.ts';
-import { areControllersRolling } from './rolling-controllers.ts';
 import { inheritedGroups, observeSite, queryPeer, queryPeerSite } from './site.ts';
+import { areControllersRolling } from './update-holds.ts';
 
 export async function observe(
   object: LiveBrokerSet,

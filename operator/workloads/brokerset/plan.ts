@@ -20,8 +20,7 @@ import {
 import type { Stall } from '../../kube/mod.ts';
 import { holdsMessages, restoreMarks } from '../backup/groups.ts';
 import { restoreRetries, withoutAnsweredRefusal } from '../backup/restored-groups.ts';
-import { approvalCommand, isApproved } from '../core/approvals.ts';
-import type { HeldGate } from '../core/gates.ts';
+import { approvalCommand, type HeldGate, isApproved } from '../core/gates.ts';
 import {
   chooseDisruption,
   hashesOf,
@@ -61,7 +60,7 @@ import { planReplicas, type ReplicaPlan } from './scaling/replicas.ts';
 import { acceptedBy } from './site.ts';
 import { tierMarks } from './tiering/options.ts';
 import { planElections } from './unclean-election.ts';
-import { upgradeGates } from './upgrade-hold.ts';
+import { upgradeGates } from './update-holds.ts';
 
 export interface PlannedGroup extends GroupShape {
   readonly index: number;

@@ -1,11 +1,11 @@
 /** Reconciles a `BrokerSet`, with one StatefulSet per group. `deletion.ts` handles its deletion. */
-
 import {
   type BrokerSet,
   type BrokerSetStatus,
   brokerAccount,
   groupObjects,
   type KeyTable,
+  POD_NAME_LABEL,
   readObject,
 } from '../../../manifest/mod.ts';
 import {
@@ -39,15 +39,13 @@ import {
   reportKeptObjects,
   withoutGroups,
 } from './deletion.ts';
-import { eventsOf } from './events.ts';
-import { widenOtherServices } from './master-services.ts';
 import { observe } from './observe.ts';
 import type { Observed } from './observed.ts';
 import type { LiveBrokerSet } from './other-sets.ts';
 import { type Plan, plan } from './plan.ts';
 import { withFollowedGroups } from './scaling/following.ts';
 import { FOLLOW_SITE } from './site.ts';
-import { statusOf } from './status.ts';
+import { eventsOf, statusOf } from './status.ts';
 
 /** How often to check whether consumers have read a group whose removal is blocked. */
 const BLOCKED_MS = 10_000;
@@ -171,4 +169,26 @@ const kind: WorkloadKind<LiveBrokerSet, BrokerSet, Observed, Plan, Action, Broke
 function scalingDelayMs({ scaling: { blocked, waiting } }: Plan): number | undefined {
   if (blocked !== undefined) return BLOCKED_MS;
   return waiting.length > 0 ? BUSY_MS : undefined;
+}
+
+// A Service that selects only the master's pod must be updated after each election. If a reconcile does
+// not apply the Service (e.g. the set is paused), the Service is reset to select all brokers.
+
+interface LiveService extends KubeObject {
+  readonly spec?: { readonly selector?: Readonly<Record<string, string>> };
+}
+
+/** Makes the set's Services select all brokers, except those that this reconcile has `applied`. */
+async function widenOtherServices(
+  set: KubeObject,
+  applied: ReadonlySet<string>,
+  { caches, client }: Context,
+): Promise<void> {
+  const services = caches.of<LiveService>(resources.services).ownedBy(set.metadata);
+  for (const { metadata, spec } of services) {
+    const { name, namespace, uid } = metadata;
+    if (spec?.selector?.[POD_NAME_LABEL] === undefined || applied.has(name)) continue;
+    const patch = { spec: { selector: { [POD_NAME_LABEL]: null } } };
+    await client.patch(resources.services, { name, namespace }, patch, { uid });
+  }
 }

@@ -3,7 +3,7 @@ import { KubeContext } from '../../../test/fakes/operator/kube-context.ts';
 import { examplePod } from '../core/fixtures/facts.ts';
 import { exampleGroup, exampleKeys, exampleObserved, exampleSet } from './fixtures/observed.ts';
 import { plan } from './plan.ts';
-import { areControllersRolling } from './rolling-controllers.ts';
+import { areControllersRolling } from './update-holds.ts';
 
 const rolling = { type: 'Reconciling', status: 'True', reason: 'RollingUpdate' };
 const failed = { type: 'Paused', status: 'True', reason: 'RollFailed' };

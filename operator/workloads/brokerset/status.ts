@@ -1,5 +1,4 @@
 /** The status of a broker set, from what was observed, planned and refused. Pure. */
-
 import {
   type BrokerSetStatus,
   type GroupStatus,
@@ -9,7 +8,9 @@ import {
   type StatedCondition,
 } from '../../../manifest/mod.ts';
 import { timeText } from '../../kube/mod.ts';
+import { checkEvents } from '../backup/check/report.ts';
 import { groupBackupStatus, setBackupStatus } from '../backup/set-status.ts';
+import type { Report } from '../core/events.ts';
 import { commonStatus, operationNote, recreateNote, stalledPhase } from '../core/status.ts';
 import { isNew, isServing } from '../core/unit.ts';
 import { diskStatus, firstFull, masterSelector } from './capacity/status.ts';
@@ -21,6 +22,7 @@ import { inSyncOf } from './replication.ts';
 import type { DrainNote } from './scaling/drain-steps.ts';
 import { nextFollowed } from './scaling/following.ts';
 import { holdersOfLostMessages } from './scaling/lost-messages.ts';
+import { openedGroups } from './scaling/new-groups.ts';
 import { isStartingToLeave } from './scaling/witnesses.ts';
 import { siteRoleOf } from './site.ts';
 import { setTieringStatus, tieringOf } from './tiering/status.ts';
@@ -221,4 +223,53 @@ function phaseOf({ observed, plan }: StatusFacts, conditions: readonly StatedCon
   if (ofWork !== undefined) return ofWork;
   if (phases.has('Degraded')) return 'Degraded';
   return phases.size === 0 || isOnly('Ready') ? 'Ready' : 'Updating';
+}
+
+// Derives the events that are specific to broker sets by comparing two statuses.
+
+export function eventsOf(before: BrokerSetStatus | undefined, after: BrokerSetStatus): Report[] {
+  const each = (reason: Report['reason'], messages: readonly string[]): Report[] =>
+    messages.map((message) => ({ reason, action: 'Reconcile', message }));
+  const opened = openedGroups(before, after).map((name) => `group ${name} takes messages`);
+  const masters = (after.groupStatus ?? []).flatMap((group) => {
+    const was = before?.groupStatus?.find(({ name }) => name === group.name);
+    return (was && findMasterChange(was, group)) ?? [];
+  });
+  const histories = (after.groupStatus ?? [])
+    .filter(({ name }) => hasHistory(after, name) && !hasHistory(before, name))
+    .map(({ name, drain }) => {
+      return `group ${name} takes no messages, and serves its history until ${drain?.expiresAt ?? 'it has expired'}`;
+    });
+  const hasStopped = isStopped(after) && !isStopped(before ?? {});
+  return [
+    ...each('ScaledOut', opened),
+    ...each('MasterChanged', masters),
+    ...each('HistoryKept', histories),
+    ...checkEvents(before, after),
+    ...each('Suspended', hasStopped ? ['all pods are stopped'] : []),
+  ];
+}
+
+/** Detects a new master by comparing statuses, because the operator takes no part in elections. */
+function findMasterChange(was: GroupStatus, group: GroupStatus): string | undefined {
+  const { brokers = 0, master, masterEpoch = 0, members, name } = group;
+  if (master === undefined || Math.max(brokers, members.length) < 2 || isNew({ was })) {
+    return undefined;
+  }
+  const now = `${master.pod} is the master of ${name}`;
+  if (was.master === undefined) return `${now}, after a time in which none was seen to serve`;
+  if (was.master.pod !== master.pod) return `${now} in place of ${was.master.pod}`;
+  return masterEpoch > (was.masterEpoch ?? Infinity)
+    ? `${now} again, after an election`
+    : undefined;
+}
+
+function hasHistory(status: BrokerSetStatus | undefined, group: string): boolean {
+  return status?.groupStatus?.find(({ name }) => name === group)?.drain?.step === 'History';
+}
+
+function isStopped({ phase, groupStatus = [] }: BrokerSetStatus): boolean {
+  // The API server drops empty lists.
+  const hasPods = ({ members = [] }: Partial<GroupStatus>): boolean => members.length > 0;
+  return phase === 'Suspended' && !groupStatus.some(hasPods);
 }

@@ -6,7 +6,7 @@
  */
 import { type ElectionPreview, generationOf } from '../../admin/mod.ts';
 import { type Stall, timeText } from '../../kube/mod.ts';
-import { approvalCommand, isApproved } from '../core/approvals.ts';
+import { approvalCommand, isApproved } from '../core/gates.ts';
 import { isNew, isServing } from '../core/unit.ts';
 import type { Observed, ObservedGroup } from './observed.ts';
 import { isHeldByControllers } from './replication.ts';

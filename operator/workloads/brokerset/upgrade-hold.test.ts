@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { startFactsOf } from '../../admin/start-facts.ts';
+import { startFactsOf } from '../../admin/facts.ts';
 import { exampleClaim, NOW_MS } from '../core/fixtures/facts.ts';
 import { exampleFacts } from './fixtures/observed.ts';
 import { type Member, reconciled } from './fixtures/replicated.ts';

@@ -9,7 +9,7 @@ import type { Findings } from './carry-out.ts';
 import type { Workload, WorkloadPlan } from './plan.ts';
 import { creationProblem } from './pod-events.ts';
 import { pausedCondition, riskCondition, rollingCondition } from './rolling-update/conditions.ts';
-import { configCondition } from './settings/condition.ts';
+import { configCondition } from './settings/live-settings.ts';
 import type { SetFacts } from './stateful-set-facts.ts';
 import { isNew, isServing, isSilent, type ObservedUnit, whyNotServing } from './unit.ts';
 import { durableCondition, volumesCondition } from './volumes/condition.ts';

@@ -16,7 +16,7 @@ import { formatAddress } from '../../../runtime/mod.ts';
 import { type HeldGate, listedNames, pauseGates, skippedGates } from './gates.ts';
 import { replacedBefore } from './rolling-update/attempts.ts';
 import { isRiskAnnounced } from './rolling-update/conditions.ts';
-import { findLostPod } from './rolling-update/lost-pod.ts';
+import { findLostPod } from './rolling-update/delete-pod.ts';
 import { planRoll, type RollOptions, type RollPlan, type RollUnit } from './rolling-update/plan.ts';
 import { planUnitSettings, type SettingsPlan } from './settings/live-settings.ts';
 import { isRunning, type ObservedUnit } from './unit.ts';

@@ -23,7 +23,6 @@ import {
 import { signedIn } from '../../security/signed-in.ts';
 import { actionsOf, carryOut, type Findings, reportInvalidSpec, type Steps } from './carry-out.ts';
 import type { Workload, WorkloadPlan } from './plan.ts';
-import { withPodUser } from './pod-user.ts';
 import type { Refusals } from './refusals.ts';
 import { isOldRelease } from './release.ts';
 import { keepsPods, type RenderedBy, renderedNote, renderingOf } from './rendered-by.ts';
@@ -204,4 +203,19 @@ export function followUnits(component: Component): Follow[] {
     { resource: resources.pods, keysOf },
     { resource: resources.claims, keysOf },
   ];
+}
+
+// Omits our user and group ids from pods if the platform assigns its own ids and refuses others.
+
+const NO_IDS = { runAsUser: null, runAsGroup: null, fsGroup: null };
+
+/** Removes our default ids if the platform assigns its own. Ids that the spec sets are kept. */
+export async function withPodUser<T extends { readonly spec: { readonly pod: PodOptions } }>(
+  manifest: T,
+  { platform, signal }: Context,
+): Promise<T> {
+  if (!(await platform.assignsUsers(signal))) return manifest;
+  const { spec } = manifest;
+  const securityContext = { ...NO_IDS, ...spec.pod.securityContext };
+  return { ...manifest, spec: { ...spec, pod: { ...spec.pod, securityContext } } };
 }

@@ -13,9 +13,8 @@ import {
   resourceOf,
   sweep,
 } from '../../kube/mod.ts';
-import { type AddOnCondition, currentConditions, wordsOf } from './add-on-conditions.ts';
+import { type AddOnCondition, currentConditions, type ServedKinds, wordsOf } from './add-ons.ts';
 import { findApiProblem, type RouteTrouble } from './refusals.ts';
-import type { ServedKinds } from './served-kinds.ts';
 
 export interface Routing {
   readonly object: KubeObject;

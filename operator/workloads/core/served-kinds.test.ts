@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { KubeContext } from '../../../test/fakes/operator/kube-context.ts';
 import { KubeError, resources } from '../../kube/mod.ts';
-import { ServedKinds } from './served-kinds.ts';
+import { ServedKinds } from './add-ons.ts';
 
 const { podMonitors, prometheusRules } = resources;
 

@@ -5,15 +5,18 @@
 import type { Context, KubeObject } from '../../kube/mod.ts';
 import type { PodFacts } from './pod-facts.ts';
 import { NO_REFUSALS, type Refusals } from './refusals.ts';
-import { deletePod, forceDeletePod } from './rolling-update/delete-pod.ts';
-import type { ForceDeletePod } from './rolling-update/lost-pod.ts';
+import { deletePod, type ForceDeletePod, forceDeletePod } from './rolling-update/delete-pod.ts';
 import type { DeletePod } from './rolling-update/plan.ts';
 import { type ConfigurableProcess, markPod, sendSettings } from './settings/act.ts';
 import type { MarkPod, SendSettings } from './settings/live-settings.ts';
 import type { ObservedUnit } from './unit.ts';
 import { changeClaim, recreateSet } from './volumes/act.ts';
-import { type GuardClaim, guardClaim } from './volumes/guard.ts';
-import type { ChangeClaim, OrphanStatefulSet } from './volumes/plan.ts';
+import {
+  type ChangeClaim,
+  type GuardClaim,
+  guardClaim,
+  type OrphanStatefulSet,
+} from './volumes/plan.ts';
 
 export type QuietUnitAction = ChangeClaim | GuardClaim | MarkPod | SendSettings;
 

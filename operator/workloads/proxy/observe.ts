@@ -4,9 +4,13 @@ import {
   type Properties,
   type Proxy,
   type ProxyStatus,
+  proxyAddress,
   proxyName,
   proxyNameServers,
+  proxyServiceName,
+  servedListeners,
 } from '../../../manifest/mod.ts';
+import { formatAddress } from '../../../runtime/mod.ts';
 import { type Context, type KubeObject, resources } from '../../kube/mod.ts';
 import {
   findNameServers,
@@ -16,8 +20,7 @@ import {
 } from '../core/observe.ts';
 import { withWarning } from '../core/pod-events.ts';
 import { type PodFacts, podFacts } from '../core/pod-facts.ts';
-import type { LiveService } from '../core/services.ts';
-import { endpointsOf } from './endpoints.ts';
+import { findLoadBalancer, type LiveService } from '../core/services.ts';
 
 export interface LiveProxy extends KubeObject {
   readonly spec?: Partial<Proxy['spec']>;
@@ -85,4 +88,33 @@ export async function observe(
     nowMs: clock.wallMs(),
     version,
   };
+}
+
+// The addresses at which clients reach the proxies, inside and outside of Kubernetes.
+
+/** `node` is the address of any node, because a node port is open on all nodes. */
+function endpointsOf(
+  proxy: Proxy,
+  services: readonly LiveService[],
+  node: string | undefined,
+): NonNullable<ProxyStatus['endpoints']> {
+  return servedListeners(proxy.spec).map((name) => {
+    const service = services.find(
+      ({ metadata }) => metadata.name === proxyServiceName(proxy, name),
+    );
+    const external =
+      proxy.spec.listeners[name].advertised ?? (service && findExternal(service, node));
+    return {
+      name,
+      internal: proxyAddress(proxy, name),
+      ...(external !== undefined && { external }),
+    };
+  });
+}
+
+function findExternal(service: LiveService, node: string | undefined): string | undefined {
+  const { type, ports: [first] = [] } = service.spec;
+  const [host, port] =
+    type === 'NodePort' ? [node, first?.nodePort] : [findLoadBalancer(service), first?.port];
+  return host === undefined || port === undefined ? undefined : formatAddress({ host, port });
 }

@@ -8,7 +8,7 @@ import {
 } from '../../../manifest/mod.ts';
 import type { Steps } from '../core/carry-out.ts';
 import { isOldRelease } from '../core/release.ts';
-import { checkProperties } from '../core/settings/refused-settings.ts';
+import { checkProperties } from '../core/settings/live-settings.ts';
 import type { Observed } from './observe.ts';
 
 export interface Action {

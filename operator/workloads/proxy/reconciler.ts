@@ -8,6 +8,7 @@ import {
   readObject,
 } from '../../../manifest/mod.ts';
 import { type Follow, keyOf, type Reconciler, resources, sweep } from '../../kube/mod.ts';
+import { ServedKinds } from '../core/add-ons.ts';
 import {
   followUnits,
   outcomeOf,
@@ -16,7 +17,6 @@ import {
 } from '../core/reconciler.ts';
 import { NO_REFUSALS } from '../core/refusals.ts';
 import { keepRoutes } from '../core/routes.ts';
-import { ServedKinds } from '../core/served-kinds.ts';
 import { type LiveProxy, type Observed, observe } from './observe.ts';
 import { type Action, type Plan, planProxy } from './plan.ts';
 import { isUpToDate, proxyStatus } from './status.ts';

@@ -3,7 +3,7 @@ import { beforeEach, describe, expect, test } from 'vitest';
 import { API_VERSION, type BrokerSetStatus } from '../../../../manifest/mod.ts';
 import { KubeContext } from '../../../../test/fakes/operator/kube-context.ts';
 import { playSet } from '../../../../test/fakes/operator/played-sets.ts';
-import { backupChecks } from '../../../kube/cache/object-counts.ts';
+import { backupChecks } from '../../../kube/cache/object-metrics.ts';
 import { controllerReference, KubeError, type KubeObject, resources } from '../../../kube/mod.ts';
 import { exampleKeys } from '../../brokerset/fixtures/observed.ts';
 import { brokerSetReconciler } from '../../brokerset/reconciler.ts';

@@ -2,7 +2,7 @@
  * Reasons why a group cannot be removed, and topics that have to be copied to other groups first.
  * Pure.
  */
-import { PASSING_MS, type ReasonOf, writeAccessOf } from '../../../../manifest/mod.ts';
+import { annotations, PASSING_MS, type ReasonOf, writeAccessOf } from '../../../../manifest/mod.ts';
 import {
   isOrdered,
   staysInPlace,
@@ -13,7 +13,6 @@ import {
 import { isServing } from '../../core/unit.ts';
 import type { CopyMetadata } from '../actions.ts';
 import type { ObservedGroup } from '../observed.ts';
-import { whyLast } from './last-group.ts';
 import { type ScalingFacts, unchangedSinceMs } from './leaving-groups.ts';
 import { findLost } from './lost-messages.ts';
 import { isOpen } from './new-groups.ts';
@@ -209,4 +208,29 @@ export function findTopicsToCopy(
     return { kind: 'CopyMetadata', from: leaving.name, to: name, exceptTopics, thenOpen: false };
   }
   return undefined;
+}
+
+// Explains why a group stays while no other takes messages, and names the ways out.
+
+const ALONE = 'no other group of the cluster takes messages';
+
+function whyLast(facts: ScalingFacts) {
+  if (facts.hasOtherSet === true || facts.groups.some(({ isWanted }) => isWanted)) {
+    return { reason: 'OthersNotReady', why: `${ALONE} now` } as const;
+  }
+  const advice = facts.isDeleting ? deletionAdvice(facts) : 'Raise groups, or add a broker set';
+  return { reason: 'LastGroup', why: `${ALONE}. ${advice}` } as const;
+}
+
+/** Kubernetes cannot take a deletion back. No command is offered that would lose messages. */
+function deletionAdvice({
+  metadata: { name, namespace },
+  spec: { storage },
+}: ScalingFacts): string {
+  const drain = 'The set was deleted, but runs on. To drain it, add another broker set';
+  if (storage.ephemeral !== undefined || storage.retention.whenDeleted === 'Delete') {
+    return `${drain}. The annotation ${annotations.deleteWithoutDrain.name} would delete it with all its messages`;
+  }
+  const command = `kubectl annotate brokerset ${name} -n ${namespace} --overwrite ${annotations.deleteWithoutDrain.name}=true`;
+  return `${drain}. To keep it, run \`${command}\`: its brokers then stop, and a cluster that lists the set starts them again with all messages`;
 }

@@ -2,12 +2,11 @@
  * Removes one group step by step. Each step can be observed from outside, or is noted in the status
  * before it is taken. Pure.
  */
-
 import { PERMISSIONS, parseDurationMs, type WriteAccess } from '../../../../manifest/mod.ts';
 import { timeText } from '../../../kube/mod.ts';
-import { approvalCommand, isApproved } from '../../core/approvals.ts';
+import { approvalCommand, isApproved } from '../../core/gates.ts';
+import type { CopyReaders } from '../actions.ts';
 import { isUnrouted, type ObservedGroup } from '../observed.ts';
-import { isDiscardDue, planDiscard } from './discarding.ts';
 import {
   type Block,
   type DrainBlock,
@@ -18,11 +17,10 @@ import {
 } from './drain-blockers.ts';
 import { type Draining, hadSettled, noteOf, startOf } from './drain-steps.ts';
 import { findSiteWait, isGone } from './following.ts';
-import { findHistory, planHistory } from './history.ts';
+import { findHistory, isDiscardDue, planDiscard, planHistory } from './history.ts';
 import type { ScalingFacts } from './leaving-groups.ts';
 import { leavingAccess } from './new-groups.ts';
-import { findReadersToCopy } from './readers.ts';
-import { hasNeverRun, witnessesOf } from './witnesses.ts';
+import { hasNeverRun, type Witness, witnessesOf } from './witnesses.ts';
 
 export function planDrain(leaving: ObservedGroup, facts: ScalingFacts): Draining {
   if (facts.site?.isFollowing === true || leaving.site?.role === 'standby') {
@@ -235,4 +233,34 @@ function stopPods(
     waiting: [wait],
     ...(facts.spec.suspend && { note: noteOf(leaving, 'Checking', facts) }),
   };
+}
+
+// Copies readers (consumer groups with offsets) between a leaving broker group and the other groups.
+// Otherwise a reader could skip unread messages, or be forgotten with the leaving group.
+
+function findReadersToCopy(
+  leaving: Witness,
+  witnesses: readonly Witness[],
+  isEmpty: boolean,
+): CopyReaders[] {
+  const copy = (from: Witness, to: Witness): CopyReaders[] => {
+    // Create missing consumer groups only once `leaving` is empty. A person may be deleting a consumer
+    // group that blocks the drain.
+    const isDue = (group: string) => isEmpty || to.inventory?.groups.has(group) === true;
+    const isNeeded = missingReaders(from, to).some(isDue);
+    return isNeeded ? [{ kind: 'CopyReaders', from: from.name, to: to.name }] : [];
+  };
+  return witnesses.flatMap((other) => [
+    // Copy no readers to a drained group. It has no unread messages, and readers would delay its
+    // removal.
+    ...(isEmpty ? [] : copy(other, leaving)),
+    ...copy(leaving, other),
+  ]);
+}
+
+function missingReaders({ inventory: from }: Witness, { inventory: to }: Witness): string[] {
+  if (from === undefined || to === undefined) return [];
+  return [...to.begun].flatMap(([topic, begun]) =>
+    [...(from.readers.get(topic) ?? [])].filter((it) => from.groups.has(it) && !begun.has(it)),
+  );
 }

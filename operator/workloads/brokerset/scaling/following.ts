@@ -15,7 +15,7 @@ import {
   withGroups,
   writeAccessOf,
 } from '../../../../manifest/mod.ts';
-import { type Approver, approvalCommand, isApproved } from '../../core/approvals.ts';
+import { type Approver, approvalCommand, isApproved } from '../../core/gates.ts';
 import { hasObjects, type Observed, type ObservedGroup, takesWrites } from '../observed.ts';
 import type { ScalingFacts } from './leaving-groups.ts';
 import { findLost, findSilentBroker } from './lost-messages.ts';

@@ -1,6 +1,6 @@
 /** Defines the input for planning scaling, and finds the group to remove next. Pure. */
 import type { BrokerSetSpec } from '../../../../manifest/mod.ts';
-import type { Approver } from '../../core/approvals.ts';
+import type { Approver } from '../../core/gates.ts';
 import {
   hasObjects,
   type ObservedGroup,

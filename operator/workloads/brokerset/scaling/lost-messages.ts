@@ -8,9 +8,9 @@
  * not answer, the step waits until a person approves.
  */
 import type { BrokerSite, Found } from '../../../admin/mod.ts';
-import { approvalCommand, isApproved } from '../../core/approvals.ts';
+import { approvalCommand, isApproved } from '../../core/gates.ts';
 import type { KeptData } from '../../core/volumes/last-copies.ts';
-import { LOST_ADVICE } from '../../site/needed-actions.ts';
+import { LOST_ADVICE } from '../../site/roles.ts';
 import {
   brokerCount,
   type Observed,

@@ -12,7 +12,7 @@
  * `drain.settle`. Its contents are checked with each reconcile until its pod is stopped. After that
  * its routes must be gone, its claims are marked and its objects deleted. A missing answer proves
  * nothing. One group at a time, the highest index first. For tiered storage, see `history.ts` and
- * `discarding.ts`.
+ * `history.ts`.
  *
  * `drain.step` in the status says how far the removal has come. It is set before a step that cannot
  * be observed from outside; if it is lost, the group is checked from the beginning.

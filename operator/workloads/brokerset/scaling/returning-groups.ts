@@ -5,7 +5,7 @@
  */
 import { hashText } from '../../../../manifest/mod.ts';
 import { type Inventory, storedIn, type TopicContents } from '../../../admin/mod.ts';
-import { approvalCommand, isApproved } from '../../core/approvals.ts';
+import { approvalCommand, isApproved } from '../../core/gates.ts';
 import type { CopyMetadata } from '../actions.ts';
 import type { ObservedGroup } from '../observed.ts';
 import type { ScalingFacts } from './leaving-groups.ts';

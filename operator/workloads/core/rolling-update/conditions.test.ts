@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { examplePod } from '../fixtures/facts.ts';
 import { isRiskAnnounced, pausedCondition, riskCondition, rollingCondition } from './conditions.ts';
-import { findLostPod } from './lost-pod.ts';
+import { findLostPod } from './delete-pod.ts';
 
 const roll = {
   action: undefined,

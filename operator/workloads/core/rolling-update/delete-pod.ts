@@ -1,8 +1,8 @@
 /** Deletes a pod, so that its StatefulSet makes another one, and records an event. */
 import { type Context, type Key, type KubeObject, resources } from '../../../kube/mod.ts';
 import { report } from '../events.ts';
-import { type LivePod, podFacts } from '../pod-facts.ts';
-import type { ForceDeletePod } from './lost-pod.ts';
+import type { NodeState } from '../node-state.ts';
+import { type LivePod, type PodFacts, podFacts } from '../pod-facts.ts';
 import type { DeletePod } from './plan.ts';
 
 type Part = Pick<Context, 'client' | 'events'>;
@@ -59,4 +59,33 @@ export async function removePod(
   }
   await client.remove(resources.pods, key, { uid });
   return true;
+}
+
+// Handles pods on deleted nodes. Kubernetes reuses a pod's name only after the node has confirmed that
+// the pod stopped, and a deleted node never confirms. A pod is force-deleted only when its node is
+// certainly gone, never after a timeout: two brokers on one volume would be worse than none.
+
+export interface ForceDeletePod {
+  readonly kind: 'ForceDeletePod';
+  readonly unit: string;
+  readonly pod: string;
+  readonly uid: string;
+  readonly message: string;
+}
+
+export interface PlacedUnit {
+  readonly name: string;
+  readonly pod: PodFacts | undefined;
+  readonly node: NodeState;
+}
+
+export function findLostPod(units: readonly PlacedUnit[]): ForceDeletePod | undefined {
+  for (const { name, pod, node } of units) {
+    if (pod?.node === undefined || pod.isReady) continue;
+    if (node !== 'Gone' && node !== 'OutOfService') continue;
+    const why = node === 'Gone' ? 'does not exist any more' : 'is marked as out of service';
+    const message = `pod ${pod.name} is force-deleted: its node ${pod.node} ${why}`;
+    return { kind: 'ForceDeletePod', unit: name, pod: pod.name, uid: pod.uid, message };
+  }
+  return undefined;
 }

@@ -19,7 +19,7 @@ import {
   type Workload,
   type WorkloadPlan,
 } from '../plan.ts';
-import { checkProperties } from '../settings/refused-settings.ts';
+import { checkProperties } from '../settings/live-settings.ts';
 import { plainTemplates } from '../stateful-set-facts.ts';
 import type { UnitAction } from '../unit-actions.ts';
 import { type ObservedServers, SETTLE_MS } from './observe.ts';

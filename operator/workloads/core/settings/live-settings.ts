@@ -13,6 +13,7 @@ import {
   hashText,
   type KeyTable,
   type Properties,
+  type StatedCondition,
 } from '../../../../manifest/mod.ts';
 import type { Settings } from '../../../admin/mod.ts';
 import type { PodFacts } from '../pod-facts.ts';
@@ -98,4 +99,75 @@ function managedSettings(
   return Object.entries(keys.liveSettings(properties))
     .filter(([key]) => !unmanaged.has(key))
     .filter(([key]) => !isOtherVersion || key in properties || key === SET_BY_REMOVAL);
+}
+
+// The condition `ConfigApplied`.
+
+export interface SettingsFindings {
+  readonly refused: readonly string[];
+  readonly outdated: readonly string[];
+  /** Units whose process could not be asked. */
+  readonly silent: readonly string[];
+  /** Units that have not confirmed all of their settings. */
+  readonly missing: readonly string[];
+}
+
+export function configCondition(findings: SettingsFindings): StatedCondition {
+  const { refused, outdated, silent, missing } = findings;
+  const type = 'ConfigApplied';
+  if (refused.length > 0) {
+    const message = `refused: ${refused.join(', ')}`;
+    return { type, status: 'False', reason: 'Refused', message };
+  }
+  if (outdated.length > 0) {
+    const message = `pods to be replaced: ${outdated.join(', ')}`;
+    return { type, status: 'False', reason: 'WaitingForRestart', message };
+  }
+  if (silent.length > 0) {
+    const message = `cannot be asked: ${silent.join(', ')}`;
+    return { type, status: 'Unknown', reason: 'Unknown', message };
+  }
+  if (missing.length > 0) {
+    const message = `not applied yet: ${missing.join(', ')}`;
+    return { type, status: 'False', reason: 'Applying', message };
+  }
+  return { type, status: 'True', reason: 'Applied', message: 'every process shows its settings' };
+}
+
+// Keeps settings out of the file of a role if the role would refuse to start with them.
+
+export interface CheckedProperties {
+  /** The settings that the role will start with. */
+  readonly properties: Properties;
+  readonly refused: ReadonlyMap<string, string>;
+  /** Why this version would not start even with `properties`. An earlier version may. */
+  readonly whyUnstartable?: string;
+}
+
+/**
+ * Removes from `wanted` the settings that would prevent the role from starting. A refused key keeps its
+ * value from `current`, so that a typo neither stops a broker nor resets a setting to its default.
+ */
+export function checkProperties(
+  wanted: Properties,
+  current: Properties | undefined,
+  keys: KeyTable,
+): CheckedProperties {
+  const refused = keys.refusals(wanted);
+  if (refused.size === 0) return { properties: wanted, refused };
+  const now = current ?? {};
+  const kept = Object.entries(wanted).flatMap(([key, value]) => {
+    if (!refused.has(key)) return [[key, value] as const];
+    const before = now[key];
+    return before === undefined || before === value ? [] : [[key, before] as const];
+  });
+  const properties = Object.fromEntries(kept);
+  const left = keys.refusals(properties);
+  if (left.size === 0) return { properties, refused };
+  // Each key is valid by itself, but the combination is invalid. Keep the current file if that helps.
+  if (current !== undefined && keys.refusals(current).size === 0) {
+    return { properties: current, refused: new Map([...refused, ...left]) };
+  }
+  const byKey = new Map([...refused].filter(([key]) => !left.has(key)));
+  return { properties, refused: byKey, whyUnstartable: [...left.values()].join('; ') };
 }

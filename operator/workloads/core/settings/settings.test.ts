@@ -7,9 +7,12 @@ import type { Settings } from '../../../admin/mod.ts';
 import { type KubeObject, resources } from '../../../kube/mod.ts';
 import { examplePod } from '../fixtures/facts.ts';
 import { markPod, sendSettings } from './act.ts';
-import { configCondition } from './condition.ts';
-import { hashSettings, planUnitSettings } from './live-settings.ts';
-import { checkProperties } from './refused-settings.ts';
+import {
+  checkProperties,
+  configCondition,
+  hashSettings,
+  planUnitSettings,
+} from './live-settings.ts';
 
 const live = { live: true, doc: '' };
 const keys = keyTable({

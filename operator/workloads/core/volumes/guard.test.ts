@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { type ClaimFacts, claimFacts, type LiveClaim } from '../claim-facts.ts';
 import { exampleClaim } from '../fixtures/facts.ts';
-import { claimsToGuard } from './guard.ts';
+import { claimsToGuard } from './plan.ts';
 
 const claim = (annotations: Readonly<Record<string, string>>): LiveClaim => ({
   apiVersion: 'v1',

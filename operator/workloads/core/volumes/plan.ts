@@ -10,13 +10,14 @@ import {
   annotations,
   type ClaimTemplate,
   findBytes,
+  leftByArgoCd,
   type ReasonOf,
   requireBytes,
   type StorageSpec,
 } from '../../../../manifest/mod.ts';
+import { type Context, type KubeObject, resources } from '../../../kube/mod.ts';
 import { type ClaimFacts, isMoving } from '../claim-facts.ts';
 import type { SetFacts } from '../stateful-set-facts.ts';
-import { claimsToGuard, type GuardClaim } from './guard.ts';
 
 export interface VolumeOwner {
   readonly name: string;
@@ -264,4 +265,37 @@ export function showBytes(bytes: number, usual?: string): string {
   if (usual !== undefined && requireBytes(usual) === bytes) return usual;
   const unit = UNITS.find((name) => bytes > 0 && bytes % requireBytes(`1${name}`) === 0);
   return unit === undefined ? String(bytes) : `${bytes / requireBytes(`1${unit}`)}${unit}`;
+}
+
+// Annotates the claims of a workload so that Argo CD never deletes them: see `leftByArgoCd`.
+
+export interface GuardClaim {
+  readonly kind: 'GuardClaim';
+  readonly claim: string;
+  readonly uid: string;
+}
+
+interface Claims {
+  readonly claims: readonly ClaimFacts[];
+  /** The expected value of the owner annotation on the claims. */
+  readonly dataOwner: string;
+}
+
+export function claimsToGuard(owners: readonly Claims[]): GuardClaim[] {
+  return owners.flatMap(({ claims, dataOwner }) =>
+    claims
+      .filter(
+        ({ isDeleting, isGuarded, owner }) => !isDeleting && !isGuarded && owner === dataOwner,
+      )
+      .map(({ name, uid }) => ({ kind: 'GuardClaim', claim: name, uid })),
+  );
+}
+
+export async function guardClaim(
+  { client }: Pick<Context, 'client'>,
+  owner: KubeObject,
+  { claim, uid }: GuardClaim,
+): Promise<void> {
+  const key = { namespace: owner.metadata.namespace, name: claim };
+  await client.patch(resources.claims, key, { metadata: { annotations: leftByArgoCd } }, { uid });
 }

@@ -1,9 +1,9 @@
-/** The status of a `Controller` and of a `Proxy`. */
+/** The statuses of name servers, controllers and proxies. */
 import Type, { type Static } from 'typebox';
 import { block } from '../schema/block.ts';
 import { listMap } from '../schema/scalars.ts';
-import { conditionList } from './conditions.ts';
 import {
+  conditionList,
   count,
   heldGates,
   observedGeneration,
@@ -14,6 +14,28 @@ import {
   text,
   versionFields,
 } from './shared.ts';
+
+// The status of a `NameServer`.
+
+export const nameServerStatus = block({
+  observedGeneration: observedGeneration(),
+  phase: phase(),
+  conditions: conditionList(),
+  gates: heldGates(),
+  ...replicaFields,
+  addresses: Type.Optional(
+    Type.Array(Type.String({ maxLength: 300 }), {
+      maxItems: 9,
+      description: 'Where each can be reached, as host:port.',
+    }),
+  ),
+  ...versionFields,
+  ...serverFields,
+});
+
+export type NameServerStatus = Static<typeof nameServerStatus>;
+
+// The status of a `Controller` and of a `Proxy`.
 
 const member = block({
   pod: Type.String({ maxLength: 253, description: 'Name of the pod.' }),

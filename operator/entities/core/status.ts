@@ -53,11 +53,8 @@ export function entityStatus(
   plan: EntityPlan<unknown>,
   nowMs: number,
 ): EntityStatus & Readonly<Record<string, unknown>> {
-  const now = timeText(nowMs);
   const { generation = 0 } = metadata;
-  // Keep the old time while nothing changes, so that the status of a synced object is not rewritten.
-  const known = status?.observedGeneration === generation ? status.syncedAt : undefined;
-  const syncedAt = plan.isSynced ? (known ?? now) : status?.syncedAt;
+  const syncedAt = plan.isSynced ? syncedSince(status, generation, nowMs) : status?.syncedAt;
   const wasStandby =
     status?.wasStandby ?? plan.conditions.some(({ reason }) => reason === 'Standby');
   return {
@@ -67,6 +64,12 @@ export function entityStatus(
     ...(syncedAt === undefined ? {} : { syncedAt }),
     ...(wasStandby && !plan.isSynced && { wasStandby }),
   };
+}
+
+/** Keeps the old time while nothing changes, so that the status of a synced object is not rewritten. */
+function syncedSince(status: EntityStatus | undefined, generation: number, nowMs: number): string {
+  const known = status?.observedGeneration === generation ? status.syncedAt : undefined;
+  return known ?? timeText(nowMs);
 }
 
 export function syncedBrokers(

@@ -26,7 +26,7 @@ export interface Plan extends Steps<Action> {
 const TEMPLATE_HASH = annotations.templateHash.name;
 
 export function planProxy(observed: Observed, keys: KeyTable): Plan {
-  const { manifest, nameServers, deployment, file, pods, version, keepsPods = false } = observed;
+  const { manifest, nameServers, file, version } = observed;
   const isPaused = manifest.metadata.annotations[annotations.paused.name] === 'true';
   const idle: Plan = {
     objects: [],
@@ -48,10 +48,7 @@ export function planProxy(observed: Observed, keys: KeyTable): Plan {
   }
   const objects = proxyObjects(manifest, version, properties);
   const wanted = objects.find(({ kind }) => kind === 'Deployment');
-  const hash = deployment?.metadata.annotations?.[TEMPLATE_HASH];
-  const wantedHash = wanted?.metadata.annotations?.[TEMPLATE_HASH];
-  const mustWait = isPaused || (keepsPods && pods.some(({ isReady }) => isReady));
-  const isHeld = mustWait && hash !== undefined && hash !== wantedHash;
+  const isHeld = holdsTemplate(observed, wanted, isPaused);
   return {
     ...idle,
     objects: isHeld ? objects.filter((one) => one !== wanted) : objects,
@@ -59,4 +56,14 @@ export function planProxy(observed: Observed, keys: KeyTable): Plan {
     refusedKeys: refused,
     isHeld,
   };
+}
+
+function holdsTemplate(
+  { deployment, pods, keepsPods = false }: Observed,
+  wanted: Rendered | undefined,
+  isPaused: boolean,
+): boolean {
+  const hash = deployment?.metadata.annotations?.[TEMPLATE_HASH];
+  const mustWait = isPaused || (keepsPods && pods.some(({ isReady }) => isReady));
+  return mustWait && hash !== undefined && hash !== wanted?.metadata.annotations?.[TEMPLATE_HASH];
 }

@@ -5,7 +5,7 @@ import type { MetricsRegistry } from '../metrics/mod.ts';
 import { loadNativeCrc32, METADATA_JOURNAL_TOPIC } from '../protocol/mod.ts';
 import { secured } from '../remoting/mod.ts';
 import { type Address, formatAddress, type Runtime } from '../runtime/mod.ts';
-import { MessageStore } from '../store/mod.ts';
+import { MessageStore, type StorePolicy } from '../store/mod.ts';
 import { type BrokerConfig, hasElections } from './config.ts';
 import type { Site } from './features/site/site.ts';
 import { features as allFeatures } from './features.ts';
@@ -106,7 +106,7 @@ export async function openBroker(
   const config = given === undefined ? asked : withStoredNames(machine, asked, given);
   const runtime = secured(machine, config, ownCredentialsOf(machine, config, 'broker'));
   if (given?.has('mappedFileSizeCommitLog') === false) await fitLogFiles(runtime, config);
-  const store = await openStore(runtime, config);
+  const store = await openStore(runtime, config, features.storePolicy);
   try {
     const server = new BrokerServer();
     const kernel = openKernel({ machine, runtime, config, options, store, features, server });
@@ -118,14 +118,18 @@ export async function openBroker(
   }
 }
 
-function openStore(runtime: Runtime, config: BrokerConfig): Promise<MessageStore> {
+function openStore(
+  runtime: Runtime,
+  config: BrokerConfig,
+  policy: StorePolicy,
+): Promise<MessageStore> {
   const { disk } = runtime;
   // In a group with elections, a broker confirms no new messages until it has a role.
   const confirmBy = hasElections(config) ? () => 0 : undefined;
   const groupSize = readGroupSize(disk, config.storePathRootDir);
   return MessageStore.open(
     runtime,
-    storeOptions(config, storeHostOf(config), disk.memoryBytes, { confirmBy, groupSize }),
+    storeOptions(config, storeHostOf(config), disk.memoryBytes, { confirmBy, groupSize, policy }),
   );
 }
 

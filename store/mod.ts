@@ -29,7 +29,7 @@ export type { KeyQuery } from './index/message-index.ts';
 export { encodeJournal, type JournalChange, messageChanges } from './light/light-changes.ts';
 export type { LightEntry } from './light/light-entries.ts';
 export type { LightQueue } from './light/light-queue.ts';
-export type { LightRead } from './light/light-queues.ts';
+export type { LightExport, LightRead } from './light/light-queues.ts';
 export { NameIndex, NO_NUMBER } from './light/name-index.ts';
 export type { ConfirmPolicy, Watermarks } from './log/confirm-offset.ts';
 export { BLANK_BYTES, isBlankAt, sizeAt } from './log/entry-layout.ts';
@@ -81,5 +81,6 @@ export type {
   SearchStore,
 } from './roles.ts';
 export { StoppedStore } from './stopped-store.ts';
+export type { StorePolicy } from './store-options.ts';
 export { defaultStoreOptions, type StoreOptions } from './store-options.ts';
 export type { CleanupRule } from './stored-messages.ts';

@@ -182,7 +182,7 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, held: Held, comm
   // Open some queues, so that wrong settings are reported at startup, not at the first message.
   queues.openFirst();
   const writer = new RecordWriter(options.storeHost, options.bodyBytesMax);
-  const expiry = new ExpiryClock(runtime, folder, () => dispatch.lastTimestamp);
+  const expiry = new ExpiryClock(runtime, folder, () => dispatch.lastTimestamp, options.policy);
   const appender = new Appender({ ...derived, clock: expiry, log, writer }, lastTimestamp);
   derived.light.start(log, (name) => queues.remove(name));
   removeMisplacedQueues(disk, found.folders.queues, queues, checkpoint);
@@ -274,7 +274,7 @@ function openFiles(
   const dledger = openDledgerFolder(disk, options);
   const folders = storeFolders(dledger ? { folder, commitLogFolder: dledger.dataFolder } : options);
   const spread = openLogFolders(disk, options, dledger?.dataFolder);
-  const guard = new DiskGuard(runtime, folders, options.diskLevels, spread);
+  const guard = new DiskGuard(runtime, folders, options.diskLevels, spread, options.policy);
   const files = new OpenFiles(disk, options.openFilesMax);
   const unsyncedFolders = new Set<string>();
   const remover = new FileRemover(runtime, `${folder}/gantry-removed`, folders.queues);

@@ -1,15 +1,24 @@
 /** The options of a store. The broker maps RocketMQ's configuration keys to these names. */
 
 import { type DiskLevels, type Host, USUAL_LEVELS } from '../protocol/mod.ts';
+import type { CompactionPolicy } from './compaction/compaction.ts';
 import type { StoreOwner } from './files/owner.ts';
 import { StoreError } from './files/store-error.ts';
+import type { LightPolicy } from './light/light-queues.ts';
 import type { ConfirmPolicy } from './log/confirm-offset.ts';
+import type { ClockPolicy } from './log/expiry-clock.ts';
 import type { FlushMode } from './log/flusher.ts';
 import { UNIT_BYTES } from './queues/batch-unit.ts';
 import { ENTRY_BYTES } from './queues/queue-entries.ts';
 import type { ReadLimits } from './reading/queue-reader.ts';
+import type { DiskPolicy } from './retention/disk-guard.ts';
+import type { RemovalPolicy } from './retention/retention.ts';
+
+/** What a store asks the program that has opened it. The store reads a member each time it needs it. */
+export type StorePolicy = ClockPolicy & RemovalPolicy & DiskPolicy & CompactionPolicy & LightPolicy;
 
 export interface StoreOptions {
+  readonly policy?: StorePolicy | undefined;
   readonly folder: string;
   /** The log's folder; by default `commitlog` in the root. */
   readonly commitLogFolder?: string;

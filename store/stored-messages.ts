@@ -127,7 +127,7 @@ export class StoredMessages {
 
   get compaction(): Pick<
     Compaction,
-    'counts' | 'facts' | 'findReaders' | 'has' | 'isUsed' | 'onLack' | 'whileLacking'
+    'counts' | 'facts' | 'has' | 'isUsed' | 'onLack' | 'whileLacking'
   > {
     return this.parts.compaction;
   }

@@ -13,6 +13,7 @@ import type {
   ServerConnection,
 } from '../../remoting/mod.ts';
 import { assert, type Runtime } from '../../runtime/mod.ts';
+import type { StorePolicy } from '../../store/mod.ts';
 import type { ConsumerVersions } from '../clients/consumer-versions.ts';
 import type { ClientConnection } from '../clients/held-requests.ts';
 import type { OtherLags } from '../clients/lag.ts';
@@ -106,6 +107,8 @@ export interface Feature {
 
   // Answers to questions of other parts. At most one feature gives each of them.
 
+  /** Members of the policy that the store has got when it was opened. */
+  readonly storePolicy?: StorePolicy;
   /** Divides the messages of a group among its members. It must open before the base features. */
   readonly consumerVersions?: ConsumerVersions;
   /** What the owners of topics and groups may use. It must open before the base features. */
@@ -157,6 +160,7 @@ type Answer =
 
 /** The features of one broker. Ask for hooks when you need them, because features open one by one. */
 export class Features<Kernel> {
+  readonly storePolicy: StorePolicy = {};
   readonly #openers = new Map<ListedFeature<Kernel>, OpenFeature<Kernel>>();
   readonly #opened = new Map<ListedFeature<Kernel>, Feature>();
   readonly #hooks = new Map<string, unknown[]>();
@@ -178,6 +182,7 @@ export class Features<Kernel> {
       const opening = open(kernel);
       const feature = opening instanceof Promise ? await opening : opening;
       this.#opened.set(listed, feature);
+      Object.assign(this.storePolicy, feature.storePolicy);
       for (const [name, hook] of Object.entries(feature)) {
         if (hook !== undefined) this.#hooks.getOrInsert(name, []).push(hook);
       }

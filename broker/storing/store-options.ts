@@ -19,6 +19,7 @@ interface InGroup {
   readonly confirmBy?: StoreOptions['confirmBy'] | undefined;
   /** The size that the store's group has reached. */
   readonly groupSize?: number | undefined;
+  readonly policy?: StoreOptions['policy'];
 }
 
 /** Builds the options. `bodyBytesMax` is not a getter, because the store has a setter for it. */
@@ -26,12 +27,13 @@ export function storeOptions(
   config: BrokerConfig,
   storeHost: Host,
   memoryBytes: number,
-  { confirmBy, groupSize }: InGroup = {},
+  { confirmBy, groupSize, policy }: InGroup = {},
 ): StoreOptions {
   const delayLevels = delayLevelsOf(config);
   const { writable, readOnly: readOnlyLogFolders } = logFoldersOf(config);
   const [commitLogFolder = config.storePathCommitLog, ...moreLogFolders] = writable;
   return {
+    policy,
     ...defaultStoreOptions,
     folder: config.storePathRootDir,
     commitLogFolder,

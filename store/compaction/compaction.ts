@@ -79,6 +79,11 @@ interface Lane {
   job?: Job | undefined;
 }
 
+export interface CompactionPolicy {
+  /** Called before each pass over a queue. */
+  readonly findTombstoneReaders?: QueueParts['findReaders'];
+}
+
 export class Compaction {
   /** Totals since the store was opened. */
   readonly counts = { compactions: 0, failures: 0 };
@@ -86,8 +91,6 @@ export class Compaction {
   onLack: () => void = () => undefined;
   /** Called every second for each queue that lacks messages, if the store has replicas. */
   whileLacking: (areReadersWaiting: boolean) => void = () => undefined;
-  /** Called before each pass over a queue. */
-  findReaders: QueueParts['findReaders'] = () => NO_READERS;
   readonly lending: RetentionHold = {
     name: 'a copy of compacted topics',
     givesWay: true,
@@ -108,7 +111,11 @@ export class Compaction {
   #isClosed = false;
 
   /** Call it after recovery and before `abort` is written, so that it can detect a RocketMQ crash. */
-  constructor(runtime: StoreRuntime, options: CompactionOptions, parts: CompactionParts) {
+  constructor(
+    runtime: StoreRuntime,
+    options: CompactionOptions & { readonly policy?: CompactionPolicy | undefined },
+    parts: CompactionParts,
+  ) {
     const root = `${options.folder}/compaction`;
     this.#runtime = runtime;
     this.#intervalMs = options.compaction.intervalMs;
@@ -124,7 +131,7 @@ export class Compaction {
       sizes: pairSizesOf(options.compaction),
       tableBytesMax: options.compaction.tableBytesMax,
       onLack: () => this.onLack(),
-      findReaders: (queue) => this.findReaders(queue),
+      findReaders: (queue) => options.policy?.findTombstoneReaders?.(queue) ?? NO_READERS,
     };
     this.#patrol = new CompactedPatrol(this.#parts, options.scanBytesPerSecond);
     for (const [name, ids] of listCompacted(runtime.disk, root)) {

@@ -21,7 +21,7 @@ class LightStore extends DrivenStore {
 
   constructor(seed = 1) {
     const options = { hasLightQueues: true, checkpointIntervalMs: 300, reservedHours: 0 };
-    super({ ...options, isIndexed: false, cleanIntervalMs: 1e9 }, {}, seed);
+    super({ ...options, isIndexed: false, cleanIntervalMs: 1e9, policy: {} }, {}, seed);
   }
 
   send(...names: string[]): void {
@@ -70,7 +70,8 @@ class LightStore extends DrivenStore {
   }
 
   exportsUpTo(queuesMax: number): void {
-    this.store.light.export = { queuesMax, writeOffsets: () => undefined };
+    const lightExport = { queuesMax, writeOffsets: () => undefined };
+    Object.assign(this.options.policy ?? {}, { lightExport });
   }
 
   has(path: string): boolean {

@@ -16,6 +16,7 @@ const ENTRIES_PER_EXPORTED_QUEUE = 4096;
 const REPAIR_CHECK_MS = 200;
 
 export interface LightQueuesParts extends LightFilesParts {
+  readonly options: LightFilesParts['options'] & { readonly policy?: LightPolicy | undefined };
   readonly observers: { lightArrival(name: string): void };
 }
 
@@ -34,10 +35,13 @@ export interface LightExport {
   writeOffsets(): void;
 }
 
+export interface LightPolicy {
+  readonly lightExport?: LightExport;
+}
+
 export class LightQueues {
   readonly feed: LightFeed;
   readonly files: LightFiles;
-  export: LightExport | undefined;
   readonly #parts: LightQueuesParts;
   readonly #queueParts: LightQueueParts;
   /** The end of the log when it was opened. */
@@ -154,18 +158,19 @@ export class LightQueues {
     try {
       this.stop();
       files.save();
-      if (this.export === undefined || !(files.isUsed || this.#parts.options.hasLightQueues)) {
+      const wanted = this.#parts.options.policy?.lightExport;
+      if (wanted === undefined || !(files.isUsed || this.#parts.options.hasLightQueues)) {
         return;
       }
       const { end } = files.state.entries;
       const entries = end - files.state.firstLive;
       const needed = Math.max(this.count, Math.ceil(entries / ENTRIES_PER_EXPORTED_QUEUE));
-      if (needed > this.export.queuesMax) {
+      if (needed > wanted.queuesMax) {
         const text = 'RocketMQ cannot open this store: too many light queues to write its files';
-        log.info(text, { lightQueuesExportedMax: this.export.queuesMax, needed });
+        log.info(text, { lightQueuesExportedMax: wanted.queuesMax, needed });
         return;
       }
-      this.export.writeOffsets();
+      wanted.writeOffsets();
       await files.export(this.list('').flatMap((queues) => queues));
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;

@@ -13,6 +13,7 @@ class World {
   readonly messages: { stampMs: number; realMs: number }[] = [];
   realMs = 0;
   errorMs = 0;
+  isReplica = false;
   expiry = this.#open();
 
   store(clock: Pick<ExpiryClock, 'wallMs'> = this.expiry): void {
@@ -57,12 +58,12 @@ class World {
   elect(afterHours: number, jumpHours: number): void {
     const time = this.expiry.read();
     this.restart(0, jumpHours);
-    this.expiry.isReplica = () => true;
+    this.isReplica = true;
     this.expiry.adopt(time);
     this.run(afterHours);
     this.messages.push({ stampMs: time.nowMs + afterHours * HOUR_MS, realMs: this.realMs });
     this.expiry.read();
-    this.expiry.isReplica = () => false;
+    this.isReplica = false;
   }
 
   /** The real ages of the messages that have expired, in hours. */
@@ -77,7 +78,9 @@ class World {
     clock.monotonicMs = () => this.realMs;
     clock.wallMs = () => 2 ** 40 + this.realMs + this.errorMs;
     disk.makeFolder('/store');
-    return new ExpiryClock(this.runtime, '/store', () => this.messages.at(-1)?.stampMs ?? 0);
+    return new ExpiryClock(this.runtime, '/store', () => this.messages.at(-1)?.stampMs ?? 0, {
+      isReplica: () => this.isReplica,
+    });
   }
 }
 
@@ -130,7 +133,7 @@ test('the time of a rollback counts as age', () => {
 
 test('a new replica of a master that tells no time knows the age of what it copies', () => {
   const world = new World();
-  world.expiry.isReplica = () => true;
+  world.isReplica = true;
   world.runOther(100);
   for (const message of world.messages.splice(0)) {
     world.messages.push(message);

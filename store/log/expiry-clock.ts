@@ -45,6 +45,12 @@ interface SavedTime extends ExpiryTime {
 
 type ClockRuntime = Pick<Runtime, 'clock' | 'disk' | 'log'>;
 
+export interface ClockPolicy {
+  /** A replica takes the time from its master, and never from its own wall clock. */
+  readonly isReplica?: () => boolean;
+  readonly onClockJump?: () => void;
+}
+
 export class ExpiryClock {
   readonly #runtime: ClockRuntime;
   readonly #path: string;
@@ -56,10 +62,15 @@ export class ExpiryClock {
   /** The monotonic time at which `#nowMs` was last updated. */
   #readMs: number;
   #source: 'store' | 'master' | 'clock' = 'store';
-  isReplica: () => boolean = () => false;
-  onJump: () => void = () => undefined;
+  readonly #policy: ClockPolicy;
 
-  constructor(runtime: ClockRuntime, folder: string, newestRecordMs: () => number) {
+  constructor(
+    runtime: ClockRuntime,
+    folder: string,
+    newestRecordMs: () => number,
+    policy: ClockPolicy = {},
+  ) {
+    this.#policy = policy;
     this.#runtime = runtime;
     this.#path = `${folder}/gantry-time`;
     this.#newestRecordMs = newestRecordMs;
@@ -125,7 +136,7 @@ export class ExpiryClock {
   #advance(): void {
     const wallMs = this.#runtime.clock.wallMs();
     this.#countOn(wallMs);
-    if (this.isReplica()) return;
+    if (this.#policy.isReplica?.() === true) return;
     const expectedMs = this.#nowMs;
     if (this.#step(expectedMs, wallMs)) {
       this.#write(true);
@@ -166,7 +177,7 @@ export class ExpiryClock {
     const facts = { bySeconds: Math.round(byMs / 1000) };
     if (this.#source === 'clock') log.warn('The clock has jumped: no message ages by that', facts);
     else log.info('The clock differs from the last known time: no message ages by that', facts);
-    this.onJump();
+    this.#policy.onClockJump?.();
   }
 }
 

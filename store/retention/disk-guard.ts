@@ -74,6 +74,11 @@ interface GuardedLog {
   readonly segments: { readonly fileBytes: number; readonly starts: readonly number[] };
 }
 
+export interface DiskPolicy {
+  /** While it is true, no unexpired message is removed, and no compaction fills the disk. */
+  readonly sharesDisk?: () => boolean;
+}
+
 export class DiskGuard {
   readonly #disk: Disk;
   readonly #log: Log;
@@ -84,8 +89,7 @@ export class DiskGuard {
   #hasFailed = false;
   #ratio = 0;
   #cleaningRatio = 0;
-  /** Whether tenants have shares of the disk. If so, nothing is removed before it has expired. */
-  isShared = (): boolean => false;
+  readonly #policy: DiskPolicy;
   /** It is set once the log is open. */
   log: GuardedLog | undefined;
   freed: FreedFile | undefined;
@@ -97,12 +101,18 @@ export class DiskGuard {
     folders: StoreFolders,
     levels: DiskLevels,
     spread?: LogFolders,
+    policy: DiskPolicy = {},
   ) {
+    this.#policy = policy;
     this.#spread = spread;
     this.#disk = disk;
     this.#log = log;
     this.#folders = folders;
     this.levels = levels;
+  }
+
+  isShared(): boolean {
+    return this.#policy.sharesDisk?.() === true;
   }
 
   get isFull(): boolean {

@@ -33,8 +33,17 @@ export class Housekeeping {
     const { clock, log: logger } = runtime;
     this.#parts = parts;
     this.#clock = clock;
-    this.retention = new Retention({ ...parts, clock, logger, keepFrom }, options);
-    this.retention.onRemoved = () => this.#cleanSoon();
+    this.retention = new Retention(
+      {
+        ...parts,
+        clock,
+        logger,
+        keepFrom,
+        policy: options.policy,
+        onRemoved: () => this.#cleanSoon(),
+      },
+      options,
+    );
     this.#checkDisks();
     this.#keepCached();
     this.#cleaning = clock.every(options.cleanIntervalMs, () => {

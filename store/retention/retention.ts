@@ -10,7 +10,7 @@
  * for removal before it has expired, one file in each pass.
  *
  * A pass only proposes what to remove. The store does not know who has read a file, so its owner
- * decides (`onProposal`).
+ * decides (`reviewRemoval`).
  *
  * If the disk refuses a removal, this is logged and counted, and the next pass tries again. Other
  * queues and new messages are not affected.
@@ -118,6 +118,14 @@ export interface RetentionParts {
   readonly lostFiles: { heldFrom(): number };
   /** The log from this offset on must always stay, because dispatch or recovery needs it. */
   readonly keepFrom: () => number;
+  readonly policy: RemovalPolicy | undefined;
+  /** Called after files were removed. */
+  readonly onRemoved: () => void;
+}
+
+export interface RemovalPolicy {
+  /** Called in each pass. If it is absent, everything that is proposed is removed. */
+  readonly reviewRemoval?: (proposal: RemovalProposal) => void;
 }
 
 export class Retention {
@@ -126,11 +134,6 @@ export class Retention {
   /** The hold that keeps the oldest file although the file has expired. */
   #keptFor: RetentionHold | undefined;
   options: RetentionOptions;
-  /** Called in each pass. By default, everything that is proposed is removed. */
-  onProposal = ({ expiredEnd, forcedEnd }: RemovalProposal): void =>
-    this.removeBefore(Math.max(expiredEnd, forcedEnd), forcedEnd > 0);
-  /** Called after files were removed. */
-  onRemoved = (): void => undefined;
   /** The owner of the store sets it. */
   blocker: Blocker | undefined;
   /** Number of files that were removed before they had expired, since the store was opened. */
@@ -156,11 +159,6 @@ export class Retention {
     return this.#failures;
   }
 
-  /** While `isShared` is true, no unexpired message is removed, and no compaction fills the disk. */
-  shareDisk(isShared: () => boolean): void {
-    this.#parts.guard.isShared = isShared;
-  }
-
   get isShared(): boolean {
     return this.#parts.guard.isShared();
   }
@@ -181,7 +179,11 @@ export class Retention {
     const isUrgent = isAbove && !log.segments.remover.isBusy;
     const urge = isRequested ? 'request' : isUrgent ? 'disk' : undefined;
     const isTime = isRequested || isAbove || this.#isHour();
-    this.onProposal((isTime ? this.#attempt(() => this.#propose(urge)) : undefined) ?? NOTHING);
+    const proposal = (isTime ? this.#attempt(() => this.#propose(urge)) : undefined) ?? NOTHING;
+    const { expiredEnd, forcedEnd } = proposal;
+    const review = this.#parts.policy?.reviewRemoval;
+    if (review === undefined) this.removeBefore(Math.max(expiredEnd, forcedEnd), forcedEnd > 0);
+    else review(proposal);
   }
 
   /** Undefined if the log has only the file that is being written, or after a disk error. */
@@ -321,7 +323,7 @@ export class Retention {
       if (removed > 0) {
         const facts = { files: removed, minOffset: log.minOffset, isForcible };
         logger.info('Removed the oldest files of the log', facts);
-        this.onRemoved();
+        this.#parts.onRemoved();
       }
     }
   }

@@ -65,7 +65,7 @@ export const lightExperiments = {
   minLiteTTl: expiring(['liteTtlCheckInterval=5000'], '0'),
   lightQueuesExportedMax: {
     to: '5',
-    observe: (world) => world.store.light.export?.queuesMax,
+    observe: (world) => world.options.policy?.lightExport?.queuesMax,
     before: 256,
     after: 5,
   },

@@ -13,11 +13,10 @@ interface Shared {
 }
 
 export function openQueues(kernel: Kernel): Sharing<Shared> {
-  const { features, replication, role, store } = kernel;
+  const { features, replication, role } = kernel;
   const parts = { ...kernel, ...features.require(openPop) };
   const queueRemovals = new QueueRemovals(parts);
   role.whileMaster(queueRemovals);
-  store.compaction.findReaders = (queue) => findTombstoneReaders(parts, queue);
   const ordinary = offsetHandlers({
     ...parts,
     versions: features.require(openClients).versions,
@@ -25,6 +24,7 @@ export function openQueues(kernel: Kernel): Sharing<Shared> {
   });
   return {
     shared: { queueRemovals },
+    storePolicy: { findTombstoneReaders: (queue) => findTombstoneReaders(parts, queue) },
     grantQueues: (requested) => queueRemovals.grant(requested),
     handlers: logicalOffsetHandlers({ ...kernel, ordinary }),
   };

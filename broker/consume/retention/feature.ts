@@ -21,6 +21,7 @@ export function openRetention(kernel: Kernel): Feature {
   observeLosses(metrics, losses);
   observeBlocker(metrics, store, review.trend);
   return {
+    storePolicy: removals.storePolicy,
     info: () => ({
       ...roomInfo(kernel, review.trend.findForecast()),
       ...agingInfo(kernel),

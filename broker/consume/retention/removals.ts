@@ -8,9 +8,15 @@
  * delay the record. A replica may then miss the record. Masters of older versions write no record at
  * all. A replica without the record asks the master where its log begins.
  */
+
 import type { RemovalsEntry } from '../../../protocol/bodies/mod.ts';
 import type { Clock } from '../../../runtime/mod.ts';
-import type { QueueStore, RemovalProposal, RetentionStore } from '../../../store/mod.ts';
+import type {
+  QueueStore,
+  RemovalProposal,
+  RetentionStore,
+  StorePolicy,
+} from '../../../store/mod.ts';
 import { requireExpected } from '../../replication/members.ts';
 import type { Replication } from '../../replication/replication.ts';
 import type { BrokerRole } from '../../storing/role.ts';
@@ -43,13 +49,15 @@ export class Removals {
   #appended = NONE;
   #confirmed = NONE;
   #isAsking = false;
+  readonly storePolicy: StorePolicy = {
+    isReplica: () => !this.#parts.group.role.isMaster,
+    onClockJump: () => this.changes.note(KEY),
+    reviewRemoval: (proposal) => this.#review(proposal),
+  };
 
   constructor(parts: RemovalsParts) {
     const { clock, group, store } = parts;
     this.#parts = parts;
-    store.expiry.isReplica = () => !group.role.isMaster;
-    store.expiry.onJump = () => this.changes.note(KEY);
-    store.retention.onProposal = (proposal) => this.#review(proposal);
     checkDiskAsLogGrows(clock, store);
     store.observe({ onWatermark: () => this.#confirm(), onLost: (from) => this.#onLost(from) });
     group.role.onChange(() => (this.#decided = 0));

@@ -22,7 +22,7 @@ interface Shared {
 
 export async function openLite(kernel: Kernel): Promise<Sharing<Shared>> {
   const { features, journal, metadata, metrics, otherBrokers, role, schedule, store } = kernel;
-  await openOffsetsFile(kernel);
+  const lightExport = await openOffsetsFile(kernel);
   const tiering = features.find(openTier)?.tiering;
   const light = new LightService(
     {
@@ -69,6 +69,7 @@ export async function openLite(kernel: Kernel): Promise<Sharing<Shared>> {
     forgetGroup: (group) => light.forgetGroup(group),
     deleteProgress: (group) => light.removeOffsets(group),
     prepareCopy: () => light.prepareReplica(),
+    storePolicy: { lightExport },
     otherLags: new LiteLags(lite),
     listSubscribers: (parent, name) => lite.groupsOf(parent, name),
   };

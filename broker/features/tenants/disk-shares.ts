@@ -39,9 +39,7 @@ export class DiskShares {
   #withUsers: ReadonlySet<string | undefined> | undefined;
 
   constructor(parts: DiskShareParts) {
-    const { accounts, config, store } = parts;
     this.#parts = parts;
-    store.retention.shareDisk(() => config.diskSharesEnable && accounts.all.size > 0);
   }
 
   /** Throws `DiskError`. */

@@ -46,6 +46,7 @@ export function openTenants(kernel: Kernel): Feature {
       requireShare: shareLimit(clock, accounts, noteRefusal),
       owners: accounts,
     },
+    storePolicy: { sharesDisk: () => config.diskSharesEnable && accounts.all.size > 0 },
     handlers: useHandlers(shown),
     ...journalRoom(accounts, diskShares),
     services: {

@@ -3,9 +3,11 @@
  * starting broker imports them and removes the file. A stopping broker writes the file when it exports
  * light queues.
  */
+
 import { type LightOffsetsFile, lightOffsetsFile } from '../../../../protocol/bodies/mod.ts';
 import { Failure, halvesOf, isLightName } from '../../../../protocol/mod.ts';
 import { DiskError, type Runtime, readBytes, replaceFile } from '../../../../runtime/mod.ts';
+import type { LightExport } from '../../../../store/mod.ts';
 import {
   checksumTimeMs,
   type QueueStore,
@@ -27,9 +29,9 @@ export interface OffsetsFileParts {
   readonly metadata: Pick<Metadata, 'saveOffsets'>;
 }
 
-/** Throws a `StoreError` if the file cannot be read. */
-export async function openOffsetsFile(parts: OffsetsFileParts): Promise<void> {
-  const { config, metadata, runtime, store } = parts;
+/** Returns what writes the file at a stop. Throws a `StoreError` if the file cannot be read. */
+export async function openOffsetsFile(parts: OffsetsFileParts): Promise<LightExport> {
+  const { config, metadata, runtime } = parts;
   const path = `${config.storePathRootDir}/config/lmqConsumerOffset.json`;
   const versions = [path, `${path}.bak`].filter((version) => runtime.disk.exists(version));
   const file = versions.length === 0 ? undefined : readFirst(parts, versions);
@@ -43,7 +45,7 @@ export async function openOffsetsFile(parts: OffsetsFileParts): Promise<void> {
     if (!(error instanceof DiskError)) throw error;
     runtime.log.warn('Cannot save the offsets of RocketMQ yet', { path, error });
   }
-  store.light.export = {
+  return {
     get queuesMax() {
       return config.lightQueuesExportedMax;
     },

@@ -3,7 +3,7 @@
 import type { RequestModeSetting, RequestModeTable } from '../../../protocol/bodies/mod.ts';
 import { halvesOf } from '../../../protocol/mod.ts';
 import { changeState } from '../../../runtime/mod.ts';
-import { Changes } from '../../tables/files/recent-changes.ts';
+import { Changes } from '../../tables/files/changes.ts';
 
 export class RequestModes {
   readonly #modes = new Map<string, Map<string, RequestModeSetting>>();

@@ -20,7 +20,7 @@ import type {
 import { requireExpected } from '../../replication/members.ts';
 import type { Replication } from '../../replication/replication.ts';
 import type { BrokerRole } from '../../storing/role.ts';
-import { Changes } from '../../tables/files/recent-changes.ts';
+import { Changes } from '../../tables/files/changes.ts';
 import type { Losses } from '../../tables/offsets/losses.ts';
 import { checkDiskAsLogGrows } from './disk-checks.ts';
 import type { Review } from './review.ts';

@@ -7,7 +7,7 @@
  * snapshot includes it. `removal-check.ts` has the other condition.
  */
 import type { TierCatalogTable, TieredFile } from '../../../protocol/bodies/mod.ts';
-import { Changes } from '../../tables/files/recent-changes.ts';
+import { Changes } from '../../tables/files/changes.ts';
 import { attemptOf } from './packs.ts';
 import { isInUse } from './tiered-file.ts';
 

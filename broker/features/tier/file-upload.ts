@@ -17,8 +17,8 @@ import {
   type Run,
   topicKey,
 } from './directory.ts';
-import { countSlots, NOWHERE } from './index-format.ts';
-import { hashSeedOf, IndexWriter } from './index-writer.ts';
+import { countSlots, NOWHERE } from './index/index-format.ts';
+import { hashSeedOf, IndexWriter } from './index/index-writer.ts';
 import { type PackParts, PackWriter, type Stream } from './packs.ts';
 import { BlockFile, blocksInMemory, RecordSorter, viewed } from './record-sorter.ts';
 

@@ -12,7 +12,7 @@ import {
   NOWHERE,
   slotOf,
   WORD_BYTES,
-} from './index-format.ts';
+} from './index/index-format.ts';
 import { PAGE_BYTES, type Range, UnusableObject } from './packs.ts';
 import { isStored } from './tiered-file.ts';
 

@@ -22,6 +22,7 @@ import { listBorrowed } from './borrowed-files.ts';
 import type { TierCatalog } from './catalog.ts';
 import { TierFailures } from './failures.ts';
 import { History } from './history.ts';
+import { TieredSearch } from './index/tiered-search.ts';
 import { LightHistory } from './light/light-history.ts';
 import { LightReads } from './light/light-reads.ts';
 import type { ReadHistory } from './log-order.ts';
@@ -37,7 +38,6 @@ import { TierRetention } from './retention.ts';
 import { SharedBucket } from './shared-bucket.ts';
 import { bytesInUse } from './tiered-file.ts';
 import { TieredReads } from './tiered-reads.ts';
-import { TieredSearch } from './tiered-search.ts';
 import { type RunUpload, runUpload } from './upload-job.ts';
 import { Uploads } from './uploads.ts';
 

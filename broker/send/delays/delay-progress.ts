@@ -8,8 +8,8 @@
  */
 import type { DataVersion, DelayOffsetTable } from '../../../protocol/bodies/mod.ts';
 import type { Watermarks } from '../../../store/mod.ts';
+import { Changes } from '../../tables/files/changes.ts';
 import { nextVersion, noVersion } from '../../tables/files/data-version.ts';
-import { Changes } from '../../tables/files/recent-changes.ts';
 
 type Offsets = Map<number, number>;
 

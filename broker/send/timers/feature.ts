@@ -5,7 +5,7 @@ import type { BrokerHandlers, Sharing } from '../../kernel/hooks.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { BrokerMeter } from '../../metrics.ts';
 import { type Table, TIMERS_KEY } from '../../storing/journal/tables.ts';
-import { Changes } from '../../tables/files/recent-changes.ts';
+import { Changes } from '../../tables/files/changes.ts';
 import { STORAGE, TimerCounts } from './timer-counts.ts';
 import { TimerTopic } from './timer-topic.ts';
 import { Timers } from './timers.ts';

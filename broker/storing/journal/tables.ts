@@ -11,9 +11,9 @@ import {
 } from '../../../protocol/bodies/mod.ts';
 import { assert } from '../../../runtime/mod.ts';
 import type { LogStore } from '../../../store/mod.ts';
+import type { Changes } from '../../tables/files/changes.ts';
 import type { Line, Versioned } from '../../tables/files/lined-file.ts';
 import type { FileDeclaration, Metadata } from '../../tables/files/metadata.ts';
-import type { Changes } from '../../tables/files/recent-changes.ts';
 import type { Saved, TableFile } from '../../tables/files/table-file.ts';
 import type { SubscriptionGroups } from '../../tables/groups/subscription-groups.ts';
 import type { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';

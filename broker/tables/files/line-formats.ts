@@ -12,8 +12,8 @@ import {
   type UserTable,
 } from '../../../protocol/bodies/mod.ts';
 import { halvesOf } from '../../../protocol/mod.ts';
+import type { Changes } from './changes.ts';
 import type { LineFormat } from './lined-file.ts';
-import type { Changes } from './recent-changes.ts';
 import type { UsersTable } from './users-table.ts';
 
 type Entry<V> = { readonly key: string; readonly value?: V | undefined };

@@ -13,10 +13,10 @@
  */
 import type { DataVersion } from '../../../protocol/bodies/mod.ts';
 import { type Clock, DiskError, type Timer } from '../../../runtime/mod.ts';
+import type { Changes } from './changes.ts';
 import { nextVersion, noVersion } from './data-version.ts';
 import { type LineCodec, LineFile } from './line-file.ts';
 import type { FileParts, MetadataFile } from './metadata-file.ts';
-import type { Changes } from './recent-changes.ts';
 import type { SavedFile } from './table-file.ts';
 
 /** A table up to this size is written whole at each change. */

@@ -1,6 +1,6 @@
 /** One of the tables in `gantry-users.json`. The metadata journal replicates each of them. */
 import { changeState } from '../../../runtime/mod.ts';
-import { Changes } from './recent-changes.ts';
+import { Changes } from './changes.ts';
 
 export class UsersTable<V> {
   readonly changes = new Changes();

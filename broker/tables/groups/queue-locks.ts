@@ -12,7 +12,7 @@ import {
   type MessageQueue,
 } from '../../../protocol/bodies/mod.ts';
 import { type Clock, changeState, endOfTurn } from '../../../runtime/mod.ts';
-import { Changes } from '../files/recent-changes.ts';
+import { Changes } from '../files/changes.ts';
 
 /** A lock that is not renewed for this long can be taken by another client. */
 const LOCK_LIFE_MS = 60_000;

@@ -10,8 +10,8 @@ import {
 } from '../../../protocol/bodies/mod.ts';
 import { Failure, requireNewGroupName, systemGroups } from '../../../protocol/mod.ts';
 import { changeState } from '../../../runtime/mod.ts';
+import { Changes } from '../files/changes.ts';
 import { nextVersion, noVersion } from '../files/data-version.ts';
-import { Changes } from '../files/recent-changes.ts';
 import { NO_LIMIT, type TableLimit } from '../files/table-limit.ts';
 
 /** The bit in `#forbidden` that forbids a group to read a topic. */

@@ -16,8 +16,8 @@ import type {
 } from '../../../protocol/bodies/mod.ts';
 import { halvesOf } from '../../../protocol/mod.ts';
 import { assert, changeState, failedChange } from '../../../runtime/mod.ts';
+import { Changes } from '../files/changes.ts';
 import { nextVersion, noVersion } from '../files/data-version.ts';
-import { Changes } from '../files/recent-changes.ts';
 import type { GroupQueue } from './group-queue.ts';
 import { LossTables } from './loss-tables.ts';
 

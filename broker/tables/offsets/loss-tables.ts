@@ -12,7 +12,7 @@ import type {
   LossEntry,
   PositionEntry,
 } from '../../../protocol/bodies/mod.ts';
-import { Changes } from '../files/recent-changes.ts';
+import { Changes } from '../files/changes.ts';
 
 const LOSS_KEY = 'last';
 const NO_LOSS: LossEntry = { generation: 0 };

@@ -13,7 +13,7 @@ import {
   removedUnreadTable,
 } from '../../../protocol/bodies/mod.ts';
 import { assert, changeState, type Runtime } from '../../../runtime/mod.ts';
-import { Changes } from '../files/recent-changes.ts';
+import { Changes } from '../files/changes.ts';
 
 const ENTRIES_MAX = 10_000;
 const RECENT_MAX = 20;

@@ -12,8 +12,8 @@ import type {
   TopicConfigTable,
 } from '../../../protocol/bodies/mod.ts';
 import { assert, changeState } from '../../../runtime/mod.ts';
+import { Changes } from '../files/changes.ts';
 import { nextVersion, noVersion } from '../files/data-version.ts';
-import { Changes } from '../files/recent-changes.ts';
 import { type Creator, NO_LIMIT, type TableLimit } from '../files/table-limit.ts';
 import { PopRetries } from './pop-retries.ts';
 import { hashBytes, type StoredTopics, Topic } from './topic.ts';

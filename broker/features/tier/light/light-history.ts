@@ -8,10 +8,10 @@
  */
 import type { TieredFile } from '../../../../protocol/bodies/mod.ts';
 import { decodeRecord } from '../../../../protocol/mod.ts';
-import { type IndexEntry, KIND, lightHashOf } from '../index-format.ts';
-import type { Chunk } from '../index-reader.ts';
+import { type IndexEntry, KIND, lightHashOf } from '../index/index-format.ts';
+import type { Chunk } from '../index/index-reader.ts';
+import type { TieredSearch } from '../index/tiered-search.ts';
 import type { Range } from '../packs.ts';
-import type { TieredSearch } from '../tiered-search.ts';
 
 const RECORDS_AT_ONCE = 16;
 const PART_RECORDS_MAX = 128;

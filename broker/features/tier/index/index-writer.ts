@@ -2,8 +2,9 @@
  * Builds the index of a tiered file (`index-format.ts`). It gets each record twice, in the same order:
  * first to count the entries of each slot, and then to put each entry in its place.
  */
-import { javaHash, javaHashBytes, PropertyList, PropertyScan } from '../../../protocol/mod.ts';
-import { messageChanges, type ScannedRecord } from '../../../store/mod.ts';
+import { javaHash, javaHashBytes, PropertyList, PropertyScan } from '../../../../protocol/mod.ts';
+import { messageChanges, type ScannedRecord } from '../../../../store/mod.ts';
+import { type RecordSorter, viewed } from '../record-sorter.ts';
 import {
   ENTRY_BYTES,
   entriesAt,
@@ -14,7 +15,6 @@ import {
   slotOf,
   WORD_BYTES,
 } from './index-format.ts';
-import { type RecordSorter, viewed } from './record-sorter.ts';
 
 const BLANK = 0x20;
 const NO_RECORD = { logOffset: 0, size: 0, storeTimestamp: 0, tagsHash: 0 };

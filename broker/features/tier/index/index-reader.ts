@@ -2,8 +2,10 @@
  * Reads the index of a tiered file (`index-format.ts`), and the records that it names. A lookup takes
  * one request for the bounds of its slot, and one for each chunk of the slot. Rejects like `History`.
  */
-import type { TieredFile } from '../../../protocol/bodies/mod.ts';
-import type { History } from './history.ts';
+import type { TieredFile } from '../../../../protocol/bodies/mod.ts';
+import type { History } from '../history.ts';
+import type { Range } from '../packs.ts';
+import { isStored } from '../tiered-file.ts';
 import {
   decodeEntries,
   ENTRY_BYTES,
@@ -13,8 +15,6 @@ import {
   slotOf,
   WORD_BYTES,
 } from './index-format.ts';
-import type { Range } from './packs.ts';
-import { isStored } from './tiered-file.ts';
 
 /** A popular key may have millions of entries, so a slot is read in chunks. */
 const CHUNK_BYTES = 256 * 1024;

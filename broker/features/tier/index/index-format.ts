@@ -11,7 +11,7 @@
  *     light queue   of its name           more of that hash    record      offset in the light queue
  */
 import { hash as digest } from 'node:crypto';
-import type { TieredFile } from '../../../protocol/bodies/mod.ts';
+import type { TieredFile } from '../../../../protocol/bodies/mod.ts';
 
 export const KIND = { logOffset: 0, key: 1, tag: 2, light: 3 } as const;
 export type Kind = (typeof KIND)[keyof typeof KIND];

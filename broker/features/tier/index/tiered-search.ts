@@ -4,7 +4,7 @@
  *
  * Methods reject with a `Failure` if the search could not be done. That never means "not found".
  */
-import type { TieredFile } from '../../../protocol/bodies/mod.ts';
+import type { TieredFile } from '../../../../protocol/bodies/mod.ts';
 import {
   type DecodedRecord,
   decodeRecord,
@@ -13,11 +13,11 @@ import {
   mayBeMadeWithin,
   PROPERTY,
   parseProperties,
-} from '../../../protocol/mod.ts';
-import type { Clock } from '../../../runtime/mod.ts';
-import type { KeyQuery, QueueStore } from '../../../store/mod.ts';
-import { queueKey, topicKey } from './directory.ts';
-import type { History } from './history.ts';
+} from '../../../../protocol/mod.ts';
+import type { Clock } from '../../../../runtime/mod.ts';
+import type { KeyQuery, QueueStore } from '../../../../store/mod.ts';
+import { queueKey, topicKey } from '../directory.ts';
+import type { History } from '../history.ts';
 import { type IndexEntry, KIND } from './index-format.ts';
 import { type Chunk, IndexReader } from './index-reader.ts';
 import { hashSeedOf } from './index-writer.ts';

@@ -21,6 +21,7 @@ import { sendingExperiments } from '../test/live-options/sending-experiments.ts'
 import { backupExperiments } from '../test/s3/backup-experiments.ts';
 import { MemoryBucket } from '../test/s3/memory-bucket.ts';
 import { type BrokerConfig, brokerSchema } from './config.ts';
+import { features } from './features.ts';
 import { startBroker } from './main.ts';
 import { storeOptions } from './storing/store-options.ts';
 
@@ -409,9 +410,17 @@ describe('a change by request takes effect at once:', () => {
       const quiet = `deleteWhen=${(hour + 12) % 24}`;
       const config = brokerConfig([quiet, ...given]);
       const bucket = new MemoryBucket().openedBy('broker', runtime.clock);
-      const broker = await startBroker(runtime, config, { openBucket: async () => bucket });
+      const options = optionsOf(config, runtime);
+      const takePolicy: (typeof features)[number] = (kernel) => {
+        Object.assign(options, { policy: kernel.features.storePolicy });
+        return {};
+      };
+      const broker = await startBroker(runtime, config, {
+        openBucket: async () => bucket,
+        features: [...features, takePolicy],
+      });
       const world = new World(simulation, host, signing(runtime, experiment.user), {
-        options: optionsOf(config, runtime),
+        options,
         store: broker.store,
       });
       await prepare?.(world);

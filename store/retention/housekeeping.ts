@@ -12,9 +12,13 @@ const PROBE_INTERVAL_MS = 1000;
 /** The pause between two passes while files are removed to make room. */
 const NEXT_FILE_MS = 100;
 
-export interface HousekeepingParts extends Omit<RetentionParts, 'clock' | 'logger' | 'keepFrom'> {
+export interface HousekeepingParts
+  extends Omit<RetentionParts, 'clock' | 'keepFrom' | 'logger' | 'onRemoved' | 'policy'> {
   readonly runtime: Pick<Runtime, 'clock' | 'log'>;
-  readonly options: RetentionOptions & { readonly cleanIntervalMs: number };
+  readonly options: RetentionOptions & {
+    readonly cleanIntervalMs: number;
+    readonly policy?: RetentionParts['policy'];
+  };
   readonly memory: QueueMemory;
 }
 

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { AssertionError, DiskError, NetworkError } from '../runtime/mod.ts';
-import { exitCodes } from './exit-codes.ts';
-import { CommandError, exitNameOf, explain } from './failure.ts';
+import { CommandError, exitCodes, exitNameOf, explain } from './failure.ts';
 
 /** An error with this name and code; errors are recognized by these two. */
 const storeError = (code: string): Error =>

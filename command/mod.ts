@@ -1,5 +1,4 @@
-export { type ExitName, exitCodes } from './exit-codes.ts';
-export { CommandError, exitNameOf, explain } from './failure.ts';
+export { CommandError, type ExitName, exitCodes, exitNameOf, explain } from './failure.ts';
 export {
   calledAs,
   DEFAULT_ADDRESS,

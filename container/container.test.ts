@@ -5,8 +5,8 @@ import { RemotingClient } from '../remoting/mod.ts';
 import { type Runtime, sleep } from '../runtime/mod.ts';
 import { Simulation } from '../simulation/mod.ts';
 import { containerSchema, keysWithoutEffect } from './config.ts';
-import type { HostedBroker, Inherited } from './hosted-broker.ts';
 import { type Container, startContainer } from './main.ts';
+import type { HostedBroker, Inherited } from './member.ts';
 import type { containerMetrics } from './metrics.ts';
 
 const { ADD_BROKER, REMOVE_BROKER, GET_BROKER_CONFIG, UPDATE_BROKER_CONFIG } = containerRequests;

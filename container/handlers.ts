@@ -4,7 +4,7 @@ import { type containerRequests, Failure } from '../protocol/mod.ts';
 import type { Handlers } from '../remoting/mod.ts';
 import type { Disk, Log } from '../runtime/mod.ts';
 import { type ContainerConfig, containerSchema } from './config.ts';
-import { formatIdentity } from './hosted-broker.ts';
+import { formatIdentity } from './member.ts';
 import type { Members } from './members.ts';
 
 /** Requests can never change these options, whatever `configBlackList` says. */

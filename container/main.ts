@@ -18,7 +18,7 @@ import {
 import { type Address, formatAddress, type Runtime } from '../runtime/mod.ts';
 import { brokerFilesOf, type ContainerConfig, INHERITED_KEYS, OWN_DEFAULTS } from './config.ts';
 import { containerHandlers, type HandlerParts } from './handlers.ts';
-import type { Inherited, OpenBroker } from './hosted-broker.ts';
+import type { Inherited, OpenBroker } from './member.ts';
 import { Members } from './members.ts';
 import { type ContainerMeter, containerMeter } from './metrics.ts';
 

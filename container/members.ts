@@ -10,9 +10,9 @@ import {
   formatIdentity,
   type HostedBroker,
   type Inherited,
+  Member,
   type OpenBroker,
-} from './hosted-broker.ts';
-import { Member } from './member.ts';
+} from './member.ts';
 
 /** The number is limited because each broker has its own thread and heap. */
 const BROKERS_MAX = 64;

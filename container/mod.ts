@@ -5,6 +5,7 @@ export {
   INHERITED_KEYS,
   keysWithoutEffect,
 } from './config.ts';
+export { type Container, type ContainerOptions, startContainer } from './main.ts';
 export {
   type BrokerFacts,
   type BrokerIdentity,
@@ -12,5 +13,4 @@ export {
   type HostedBroker,
   type Inherited,
   type OpenBroker,
-} from './hosted-broker.ts';
-export { type Container, type ContainerOptions, startContainer } from './main.ts';
+} from './member.ts';

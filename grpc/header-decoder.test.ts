@@ -1,10 +1,10 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { INVALID_TIMEOUT, parseTimeoutMs } from './deadlines.ts';
 import { hpackString, integer } from './fixtures/wire.ts';
 import { ConnectionError, ERROR } from './frames.ts';
 import { HeaderDecoder } from './header-decoder.ts';
 import { HeaderNames } from './header-names.ts';
-import { INVALID_TIMEOUT, parseTimeoutMs } from './timeout.ts';
 
 function decoderOf(...wanted: string[]) {
   const names = new HeaderNames(wanted);

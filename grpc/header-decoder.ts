@@ -5,18 +5,19 @@
  * only checked and measured. A value with a slot is converted to a string only once: the HPACK table
  * keeps the string, and a small cache keeps it for clients that repeat the value as a literal.
  */
+
+import { parseTimeoutMs } from './deadlines.ts';
 import { ConnectionError, ERROR, HEADER_LIST_BYTES_MAX } from './frames.ts';
 import {
   type HeaderField,
   type HeaderNames,
   type HeaderValue,
+  hasBytes,
   isValidValue,
   SLOT,
 } from './header-names.ts';
 import { emptyField, HeaderTable, sizeOf } from './header-table.ts';
 import { decodeHuffman } from './huffman.ts';
-import { LiteralCache } from './literal-cache.ts';
-import { parseTimeoutMs } from './timeout.ts';
 
 /** A larger block ends the connection. Exceeding only `HEADER_LIST_BYTES_MAX` fails just the call. */
 export const HEADER_BLOCK_BYTES_MAX = 4 * HEADER_LIST_BYTES_MAX;
@@ -169,4 +170,29 @@ export class HeaderDecoder {
 
 function compressionError(expected: string): ConnectionError {
   return new ConnectionError(ERROR.COMPRESSION, `Cannot decode headers: expected ${expected}`);
+}
+
+const ENTRIES_MAX = 16;
+const ENCODED_BYTES_MAX = 256;
+
+/**
+ * Recent header values of a connection, by their encoded bytes. Some clients never put the path or
+ * their metadata into the HPACK table. When the cache is full, the oldest entry is replaced.
+ */
+class LiteralCache {
+  readonly #entries: { readonly encoded: Uint8Array; readonly text: string }[] = [];
+  #next = 0;
+
+  find(buffer: Buffer, start: number, end: number): string | undefined {
+    for (const entry of this.#entries) {
+      if (hasBytes(entry.encoded, buffer, start, end)) return entry.text;
+    }
+    return undefined;
+  }
+
+  add(buffer: Buffer, start: number, end: number, text: string): void {
+    if (end - start > ENCODED_BYTES_MAX) return;
+    this.#entries[this.#next] = { encoded: new Uint8Array(buffer.subarray(start, end)), text };
+    this.#next = (this.#next + 1) % ENTRIES_MAX;
+  }
 }

@@ -9,20 +9,18 @@ export {
   NameServerWatch,
 } from './discovery/name-server-watch.ts';
 export {
+  type Answer,
   type Dispatcher,
   type DispatchHooks,
   dispatcher,
-  OPEN_REQUESTS_MAX,
-} from './dispatcher.ts';
-export { FrameCutter, type OnFrame } from './frame-cutter.ts';
-export {
-  type Answer,
   type Handler,
   type Handlers,
   NO_ANSWER,
+  OPEN_REQUESTS_MAX,
   type Request,
   type Response,
-} from './handler.ts';
+} from './dispatcher.ts';
+export { FrameCutter, type OnFrame } from './frame-cutter.ts';
 export {
   BUFFER_BYTES_MIN,
   bufferBytesMaxOf,

@@ -3,8 +3,7 @@ import { bodyLimits, type Command, Failure, nameServerRequests } from '../protoc
 import { NetworkError, type Runtime, sleep } from '../runtime/mod.ts';
 import { Simulation, simulated } from '../simulation/mod.ts';
 import { toCommand } from './command-to-send.ts';
-import { dispatcher } from './dispatcher.ts';
-import type { Handlers } from './handler.ts';
+import { dispatcher, type Handlers } from './dispatcher.ts';
 import { RemoteRefusal } from './remote-refusal.ts';
 import { RemotingClient } from './remoting-client.ts';
 import { RemotingServer } from './server.ts';

@@ -11,9 +11,8 @@ import {
 import { simulated } from '../simulation/mod.ts';
 import { INTERNAL_ERROR } from './answer.ts';
 import { toCommand } from './command-to-send.ts';
-import { dispatcher } from './dispatcher.ts';
+import { dispatcher, NO_ANSWER } from './dispatcher.ts';
 import { listen, moment, Peer } from './fixtures/peer.ts';
-import { NO_ANSWER } from './handler.ts';
 import type { ServerConnection } from './server-connection.ts';
 
 const { GET_KV_CONFIG, GET_BROKER_CLUSTER_INFO } = nameServerRequests;

@@ -1,6 +1,6 @@
 import { Writable } from 'node:stream';
 import { expect, test, vi } from 'vitest';
-import { BYTES_IN_A_ROW, TlsSocketWriter } from './tls-socket-writer.ts';
+import { BYTES_IN_A_ROW, TlsSocketWriter } from './tls-connection.ts';
 
 function setUp() {
   const [reports, ends]: [(() => void)[], (() => void)[]] = [[], []];

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { assert } from './assert.ts';
 import { changeState, FatalError, InternalErrors } from './containment.ts';
-import { DiskError } from './disk-error.ts';
+import { DiskError } from './disk.ts';
 
 test('a bug is counted each time, and logged once for each work, whatever its text', () => {
   const logged: unknown[] = [];

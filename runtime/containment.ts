@@ -6,7 +6,7 @@
  * half done. That bug becomes a `FatalError`, which ends the process. Recovery then repairs the state.
  */
 import { AssertionError } from './assert.ts';
-import { DiskError } from './disk-error.ts';
+import { DiskError } from './disk.ts';
 import type { Facts, Log } from './log.ts';
 
 /** The state in memory or on disk can no longer be trusted, so the process must end. */

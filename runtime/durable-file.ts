@@ -1,9 +1,9 @@
 /**
  * Replaces files atomically: writes a temporary file, syncs it and renames it. A crash leaves the
- * old version or the new one, never a mixture.
+ * old version or the new one, never a mixture. Folders are created durably too: if a power cut loses a
+ * folder, everything in it is lost.
  */
 import type { Disk } from './disk.ts';
-import { makeDurableFolder } from './durable-folder.ts';
 
 /** The new file is durable on return. After a `DiskError`, the file is wholly old or wholly new. */
 export function replaceFile(
@@ -44,4 +44,15 @@ export function readBytes(disk: Disk, path: string): Buffer {
   } finally {
     file.close();
   }
+}
+
+/** Creates `folder` and its missing parents. They are durable when the function returns. */
+export function makeDurableFolder(disk: Disk, folder: string): void {
+  const parents: string[] = [];
+  for (let path = folder; path !== '' && !disk.exists(path);) {
+    path = path.slice(0, path.lastIndexOf('/'));
+    parents.push(path === '' ? '/' : path);
+  }
+  disk.makeFolder(folder);
+  for (const parent of parents.reverse()) disk.syncFolder(parent);
 }

@@ -1,6 +1,9 @@
 export { offAbort, onAbort } from './abort.ts';
 export { AssertionError, assert } from './assert.ts';
 export { type BackOff, backOffMs, jittered } from './back-off.ts';
+export { type Clock, continueSoon, endOfTurn, sleep, type Timer } from './clock.ts';
+export { ConnectionDuplex } from './connection-duplex.ts';
+export { CONTAINED, changeState, FatalError, failedChange, InternalErrors } from './containment.ts';
 export type {
   BackgroundDisk,
   FileRange,
@@ -8,21 +11,18 @@ export type {
   RunningWrites,
   SyncDone,
   Unsynced,
-} from './background-disk.ts';
-export { type Clock, continueSoon, endOfTurn, sleep, type Timer } from './clock.ts';
-export { ConnectionDuplex } from './connection-duplex.ts';
-export { CONTAINED, changeState, FatalError, failedChange, InternalErrors } from './containment.ts';
+} from './disk.ts';
 export {
   type Disk,
+  DiskError,
+  type DiskErrorCode,
   type DiskSpace,
   type FolderEntry,
   type FolderLock,
   type OpenFile,
   type ReadDone,
 } from './disk.ts';
-export { DiskError, type DiskErrorCode } from './disk-error.ts';
-export { readBytes, readText, replaceFile } from './durable-file.ts';
-export { makeDurableFolder } from './durable-folder.ts';
+export { makeDurableFolder, readBytes, readText, replaceFile } from './durable-file.ts';
 export { showJson, showText } from './escaping.ts';
 export { freeBuffer, freeMemoryOf, prepareToFreeBuffers } from './free-buffer.ts';
 export {
@@ -36,10 +36,8 @@ export type { HttpParts } from './http-connections.ts';
 export { BoundedMap } from './limits/bounded-map.ts';
 export { inBatches, inParallel, Semaphore } from './limits/concurrency.ts';
 export { ConnectionLimit } from './limits/connection-limit.ts';
-export { DueSteps, DueWork } from './limits/due-work.ts';
+export { DueSteps, DueWork, Lanes } from './limits/due-work.ts';
 export { FairShares, type TimeAccount } from './limits/fair-shares.ts';
-export { Holders } from './limits/holders.ts';
-export { Lanes } from './limits/lanes.ts';
 export {
   type InputSource,
   InputWait,
@@ -48,7 +46,7 @@ export {
   SUSPECT_MS,
   WAIT_MS_MAX,
 } from './limits/overload.ts';
-export { Shares } from './limits/shares.ts';
+export { Holders, Shares } from './limits/shares.ts';
 export type { Facts, Log } from './log.ts';
 export { andThen, awaiting } from './maybe-promise.ts';
 export {
@@ -77,13 +75,18 @@ export {
   type Slices,
   visitInSlices,
 } from './slices.ts';
+export type { StreamWriter } from './stream-connection.ts';
 export { StreamConnection, type StreamParts } from './stream-connection.ts';
-export type { StreamWriter } from './stream-writer.ts';
 export { take } from './take.ts';
-export { Certificates, contextOf, type PemFiles, whyUntrusted } from './tls/certificates.ts';
+export {
+  Certificates,
+  contextOf,
+  type PemFiles,
+  TlsError,
+  whyUntrusted,
+} from './tls/certificates.ts';
 export { makeCertificate } from './tls/make-certificate.ts';
 export { openSslNameOf, TLS_CIPHERS, TLS_VERSIONS, tlsVersionsOf } from './tls/tls-choice.ts';
-export { TlsError } from './tls/tls-error.ts';
 export { tlsModule } from './tls/tls-module.ts';
 export { namesIn, RECONNECT_BEFORE_MS, type TlsPeer, UNNAMED_PEER } from './tls/tls-peer.ts';
 export type { KeyPair } from './tls/x509.ts';

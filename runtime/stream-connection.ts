@@ -1,8 +1,7 @@
 /** A connection over a stream of Node: a TCP socket, or TLS over another connection. */
-import type { Duplex } from 'node:stream';
+import type { Duplex, Writable } from 'node:stream';
 import type { Timer } from './clock.ts';
 import type { Address, Connection, ConnectionEvents } from './network.ts';
-import { DirectWriter, type StreamWriter } from './stream-writer.ts';
 
 /** How long a closed connection may take to send its output and to see the peer's end of stream. */
 const LINGER_MS = 10_000;
@@ -120,4 +119,63 @@ export class StreamConnection implements Connection {
 export function startReading(stream: Duplex): void {
   stream.resume();
   stream.read(0);
+}
+
+const NOTHING = Buffer.alloc(0);
+
+/**
+ * How a `StreamConnection` writes to its stream, and learns that the bytes were sent.
+ *
+ * A writer gets writes only while its stream is writable.
+ */
+export type StreamWriter = Pick<Connection, 'unsentBytes' | 'write' | 'writeAll'>;
+
+/**
+ * A writer for streams whose writes mostly complete at once. It avoids allocations: it queues a
+ * callback only if `writableLength` shows that bytes are still unsent.
+ */
+class DirectWriter implements StreamWriter {
+  readonly #stream: Writable;
+  readonly #onDrain: () => void;
+  #drainAwaited = false;
+
+  constructor(stream: Writable, onDrain: () => void) {
+    this.#stream = stream;
+    this.#onDrain = onDrain;
+  }
+
+  get unsentBytes(): number {
+    return this.#stream.writableLength;
+  }
+
+  write(bytes: Buffer): boolean {
+    const stream = this.#stream;
+    stream.write(bytes);
+    return stream.writableLength === 0 || this.#awaitDrain();
+  }
+
+  writeAll(buffers: readonly Buffer[]): boolean {
+    const stream = this.#stream;
+    // Cork only for several buffers, because Node's code path for one buffer is much shorter.
+    const areSeveral = buffers.length > 1;
+    if (areSeveral) stream.cork();
+    for (const bytes of buffers) stream.write(bytes);
+    if (areSeveral) stream.uncork();
+    return stream.writableLength === 0 || this.#awaitDrain();
+  }
+
+  /** Queues a callback after all written bytes. Always returns false, for `write` to return. */
+  #awaitDrain(): false {
+    if (this.#drainAwaited) return false;
+    this.#drainAwaited = true;
+    this.#stream.write(NOTHING, this.#onSent);
+    return false;
+  }
+
+  readonly #onSent = (error?: Error | null): void => {
+    this.#drainAwaited = false;
+    if (error) return;
+    if (this.#stream.writableLength === 0) this.#onDrain();
+    else if (this.#stream.writable) this.#awaitDrain();
+  };
 }

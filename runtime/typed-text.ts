@@ -5,8 +5,7 @@
  */
 import { isUtf8 } from 'node:buffer';
 import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
-import type { Disk } from './disk.ts';
-import { DiskError } from './disk-error.ts';
+import { type Disk, DiskError } from './disk.ts';
 import { readBytes } from './durable-file.ts';
 
 export const NOT_UTF8 = 'this is not text in UTF-8: save the file as UTF-8';

@@ -148,7 +148,7 @@ export const packages: Readonly<Record<string, readonly string[]>> = {
   'properties-file': ['config/properties.ts'],
   koffi: ['runtime/node/file-system-sync.ts', 'cli/garbage-watch.ts'],
   pino: ['runtime/node/'],
-  'prom-client': ['metrics/exposition.ts', 'metrics/event-loop-delay.ts'],
+  'prom-client': ['metrics/exposition.ts'],
   '@kubernetes/client-node': ['operator/kube/'],
   '@marcbachmann/cel-js': ['manifest/schema/cel.ts'],
   typebox: ['manifest/', 'admin/', 'dashboard/'],

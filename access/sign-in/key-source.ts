@@ -6,9 +6,13 @@
  * so the keys are read at most once in `PAUSE_MS`. During the pause, the token waits for the next read.
  * If it were refused instead, an attacker's tokens could keep a valid new key from being loaded.
  */
+
 import { Failure } from '../../protocol/mod.ts';
 import {
+  Certificates,
   DiskError,
+  exchange,
+  type HttpParts,
   NetworkError,
   type Runtime,
   readTypedText,
@@ -16,8 +20,7 @@ import {
   sleep,
   TlsError,
 } from '../../runtime/mod.ts';
-import { discoverKeys } from './discovery.ts';
-import { type IssuerSettings, parseKeys } from './issuer-file.ts';
+import { type IssuerSettings, type Keys, parseDiscovery, parseKeys } from './issuer-file.ts';
 import { type SigningKey, signingKeysOf } from './key-set.ts';
 
 const PAUSE_MS = 1000;
@@ -83,4 +86,48 @@ export class KeySource {
       } else internalErrors.contain('reading the keys of an issuer', error);
     }
   }
+}
+
+const FETCH_MS_MAX = 5000;
+const ANSWER_BYTES_MAX = 1024 * 1024;
+
+/**
+ * Fetches an issuer's keys by OpenID Connect Discovery. The keys' URL comes only from the issuer.
+ *
+ * Rejects with a `NetworkError`, a `TlsError` or a `Failure`.
+ */
+async function discoverKeys(
+  runtime: Runtime,
+  { issuer, trustCertPath: trusted }: IssuerSettings,
+): Promise<Keys> {
+  const authorities = trusted ? new Certificates(runtime, { trusted }).context : undefined;
+  const late = new AbortController();
+  const timer = runtime.clock.after(FETCH_MS_MAX, () => {
+    late.abort(new NetworkError('TimedOut', `no answer within ${FETCH_MS_MAX} ms`));
+  });
+  const parts = { runtime, authorities, signal: late.signal };
+  try {
+    const page = `${issuer.replace(/\/$/, '')}/.well-known/openid-configuration`;
+    const address = parseDiscovery(await fetchText(parts, page), page, issuer);
+    return parseKeys(await fetchText(parts, address), address);
+  } finally {
+    timer.cancel();
+  }
+}
+
+async function fetchText(parts: HttpParts, address: string): Promise<string> {
+  const url = new URL(address);
+  const { status, body } = await exchange(parts, {
+    url,
+    method: 'GET',
+    headers: {
+      host: url.host,
+      accept: 'application/json, application/jwk-set+json',
+      'user-agent': 'gantry',
+    },
+    body: new Uint8Array(),
+    answerBytesMax: ANSWER_BYTES_MAX,
+  });
+  if (status === 200) return body.toString();
+  throw new NetworkError('Other', `Cannot read ${address}: status is ${status}, expected 200`);
 }

@@ -10,7 +10,6 @@
 import { HEADER_LIST_BYTES_MAX } from '../frames.ts';
 import type { RefusalStatus } from '../http-call.ts';
 import type { HttpRequest } from '../http-stream.ts';
-import type { FieldNames } from './field-names.ts';
 
 export const HEAD_BYTES_MAX = HEADER_LIST_BYTES_MAX;
 const LINE_BYTES_MAX = 256;
@@ -181,4 +180,38 @@ function contentBytesOf(headers: Map<string, string>, isVersion10: boolean): num
   }
   if (length === undefined && !isVersion10 && coding.toLowerCase() === 'chunked') return undefined;
   throw new MalformedRequest('either Content-Length, or HTTP/1.1 and "Transfer-Encoding: chunked"');
+}
+
+/** The headers that the connection itself needs. */
+const OWN_NAMES = ['host', 'connection', 'content-length', 'transfer-encoding', 'expect'];
+/** This bit makes a letter lower case. Of the other characters in names, it changes only `^` and `_`. */
+const SMALL = 0x20;
+
+/** The headers of HTTP/1 that a server reads. A name is compared in place, so no string is made for it. */
+export class FieldNames {
+  readonly #byLength: (string[] | undefined)[] = [];
+  readonly #prefixes: readonly string[];
+
+  /** `wanted` are the `headerNames` of an `HttpService`, with only letters, digits and `-`. */
+  constructor(wanted: readonly string[]) {
+    this.#prefixes = wanted.filter((name) => name.endsWith('-'));
+    for (const name of [...OWN_NAMES, ...wanted]) (this.#byLength[name.length] ??= []).push(name);
+  }
+
+  /** Returns the header name at `text[start, end)` in lower case, or undefined if it is not wanted. */
+  find(text: string, start: number, end: number): string | undefined {
+    const names = this.#byLength[end - start];
+    if (names !== undefined) for (const name of names) if (isAt(name, text, start)) return name;
+    for (const prefix of this.#prefixes) {
+      if (isAt(prefix, text, start)) return text.slice(start, end).toLowerCase();
+    }
+    return undefined;
+  }
+}
+
+function isAt(name: string, text: string, start: number): boolean {
+  for (let index = 0; index < name.length; index++) {
+    if ((text.charCodeAt(start + index) | SMALL) !== name.charCodeAt(index)) return false;
+  }
+  return true;
 }

@@ -9,12 +9,14 @@ import {
   assert,
   type Connection,
   type ConnectionEvents,
+  Holders,
+  type Overload,
   type TimeAccount,
   type Timer,
   type TlsPeer,
   WAIT_MS_MAX,
 } from '../../runtime/mod.ts';
-import type { ByteQueue } from '../byte-queue.ts';
+import { type Budget, ByteQueue } from '../byte-queue.ts';
 import type { Waiting } from '../call-turns.ts';
 import type { HttpService, RefusalStatus, ResponseHeaders } from '../http-call.ts';
 import { type HttpOwner, HttpStream } from '../http-stream.ts';
@@ -22,10 +24,9 @@ import { CHEAP_BYTES_MAX } from '../receiver.ts';
 import { type SessionOwner, SWEEPS } from '../session.ts';
 import type { Stream } from '../stream.ts';
 import type { SharedParts } from '../streams.ts';
-import type { FieldNames } from './field-names.ts';
-import type { FirstSends } from './first-sends.ts';
 import type { PacedRefusals, Refused } from './paced-refusals.ts';
 import {
+  type FieldNames,
   HEAD_BYTES_MAX,
   type Http1Request,
   MalformedRequest,
@@ -33,7 +34,6 @@ import {
   type RequestSink,
 } from './request-reader.ts';
 import { ResponseWriter } from './response-writer.ts';
-import type { InputHolder, UnreadInput } from './unread-input.ts';
 
 /** A request's head may stay incomplete for this many sweeps (periodic checks of connections). */
 const HEAD_SWEEPS_MAX = 1;
@@ -413,5 +413,83 @@ export class Http1Session
     stream.isOpen = false;
     this.#parts.receiver.release(stream);
     if (wasOpen) stream.onCancel?.();
+  }
+}
+
+export interface InputHolder {
+  /** Only `UnreadInput` sets this field. */
+  unread: ByteQueue | undefined;
+  onInputLost(): void;
+}
+
+/**
+ * The input of HTTP/1 connections that cannot be read yet: an incomplete head, or requests that wait
+ * for an earlier request or for their turn.
+ *
+ * Bound: all connections share one budget. When it is used up, one of the largest inputs is dropped.
+ */
+export class UnreadInput {
+  readonly #budget: Budget;
+  readonly #holders = new Holders<InputHolder>(({ unread }) => unread?.buffer.length ?? 0);
+
+  constructor(freeBytes: number) {
+    this.#budget = { freeBytes };
+  }
+
+  append(holder: InputHolder, bytes: Buffer): void {
+    holder.unread ??= new ByteQueue(this.#budget);
+    while (!holder.unread.append(bytes, 0, bytes.length)) {
+      const largest = this.#holders.largest(holder);
+      this.release(largest);
+      largest.onInputLost();
+      if (largest === holder) return;
+    }
+    this.#holders.note(holder);
+  }
+
+  release(holder: InputHolder): void {
+    if (holder.unread === undefined) return;
+    this.#holders.delete(holder);
+    holder.unread.release();
+    holder.unread = undefined;
+  }
+}
+
+const CREDIT_MAX = 4096;
+/** A backlog may empty while clients still try to connect, which they do once a second. */
+const GAP_MS = 1200;
+
+/**
+ * Decides about the first send of a connection. In a flood of connections its age is unknown: it may have
+ * waited in the backlog, or the client has tried to connect for seconds.
+ *
+ * Such a send is refused in favour of the clients that are connected, and its connection then joins them.
+ * But some clients open a connection for each send, and refusing all of those would leave nothing to
+ * serve. So each refusal needs one send on a reused connection.
+ */
+export class FirstSends {
+  readonly #overload: Overload;
+  #credit = 0;
+  /** When a connection had last waited too long. */
+  #floodMs = Number.NEGATIVE_INFINITY;
+
+  constructor(overload: Overload) {
+    this.#overload = overload;
+  }
+
+  noteLaterSend(): void {
+    if (this.#credit < CREDIT_MAX) this.#credit++;
+  }
+
+  /** `waitedMs` is how long the connection may have waited for the server. Counts the refusal. */
+  refuses(waitedMs: number): boolean {
+    const overload = this.#overload;
+    if (this.#credit === 0) return false;
+    const nowMs = overload.nowMs();
+    if (overload.provesLate(waitedMs) || overload.isTooLongNow(waitedMs)) this.#floodMs = nowMs;
+    if (nowMs - this.#floodMs > GAP_MS) return false;
+    this.#credit--;
+    overload.countRefusal();
+    return true;
   }
 }

@@ -3,8 +3,8 @@ import { expect, test } from 'vitest';
 import { nameServerRequests } from '../../protocol/mod.ts';
 import { type Clock, type Runtime, sleep } from '../../runtime/mod.ts';
 import { simulated } from '../../simulation/mod.ts';
+import type { Handlers } from '../dispatcher.ts';
 import { listen, moment, Peer } from '../fixtures/peer.ts';
-import type { Handlers } from '../handler.ts';
 import { Cost } from './request-cost.ts';
 
 const CHEAP = nameServerRequests.GET_BROKER_CLUSTER_INFO.code;

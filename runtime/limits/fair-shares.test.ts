@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import { ACTIVE_MS, DEBT_MS_MAX, FairShares, SLICE_MS } from './fair-shares.ts';
-import { WINDOW_WAIT_MS_MAX } from './log-windows.ts';
+import { ACTIVE_MS, DEBT_MS_MAX, FairShares, SLICE_MS, WINDOW_WAIT_MS_MAX } from './fair-shares.ts';
 
 const REQUEST_MS = 0.05;
 const WINDOW_BYTES = 10_000;

@@ -1,7 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { ConnectionLimit } from './connection-limit.ts';
-import { DueSteps, DueWork } from './due-work.ts';
-import { Lanes } from './lanes.ts';
+import { DueSteps, DueWork, Lanes } from './due-work.ts';
 import { Shares } from './shares.ts';
 
 test('the host with the most connections gives up its quietest one', () => {

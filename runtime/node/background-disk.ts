@@ -9,7 +9,7 @@ import type {
   RunningWrites,
   SyncDone,
   Unsynced,
-} from '../background-disk.ts';
+} from '../disk.ts';
 import { DiskThread } from './disk-thread.ts';
 import { FileSystemSync } from './file-system-sync.ts';
 import { loadInPool, PoolWrites, syncInPool } from './pool-work.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { BacklogAge } from './backlog-age.ts';
+import { BacklogAge } from './network.ts';
 
 test('the age of a backlog grows with each turn that accepts, and ends with one that does not', () => {
   let nowMs = 0;

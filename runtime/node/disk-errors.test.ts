@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { DiskError } from '../disk-error.ts';
+import { DiskError } from '../disk.ts';
 import { diskError, translated } from './disk-errors.ts';
 
 const system = (code: string): Error => Object.assign(new Error(`${code}: said no`), { code });

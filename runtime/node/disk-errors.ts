@@ -1,5 +1,5 @@
 /** Translates the system's file errors into `DiskError`. */
-import { DiskError, type DiskErrorCode } from '../disk-error.ts';
+import { DiskError, type DiskErrorCode } from '../disk.ts';
 
 const CODES: Readonly<Record<string, readonly [DiskErrorCode, string]>> = {
   ENOENT: ['NotFound', 'there is no such file or folder'],

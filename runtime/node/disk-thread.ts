@@ -3,7 +3,7 @@
  * 10 MiB, so it runs only while there are large jobs. If it fails, it is not started again.
  */
 import type { MessagePort, Worker } from 'node:worker_threads';
-import type { FileRange, FileWrite, RunningWrites } from '../background-disk.ts';
+import type { FileRange, FileWrite, RunningWrites } from '../disk.ts';
 import { startThread } from './threads.ts';
 
 /** The thread ends if no job with at least `BUSY_FILES` files has come for this long. */

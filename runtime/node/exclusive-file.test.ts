@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { lockFile } from './exclusive-file.ts';
+import { lockFile } from './folder-lock.ts';
 
 function anyFile(): string {
   const folder = mkdtempSync(join(tmpdir(), 'gantry-exclusive-'));

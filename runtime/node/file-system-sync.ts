@@ -8,7 +8,7 @@
 import { closeSync, openSync, statfsSync } from 'node:fs';
 import { release } from 'node:os';
 import type { MessagePort } from 'node:worker_threads';
-import type { Unsynced } from '../background-disk.ts';
+import type { Unsynced } from '../disk.ts';
 import { diskError } from './disk-errors.ts';
 import type { SyncFailure } from './pool-work.ts';
 import { startThread } from './threads.ts';

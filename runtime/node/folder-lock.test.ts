@@ -4,8 +4,7 @@ import { existsSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { lockFolder } from './folder-lock.ts';
-import { findLockHolder } from './lock-holder.ts';
+import { findLockHolder, lockFolder } from './folder-lock.ts';
 
 function temporaryFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'gantry-lock-'));

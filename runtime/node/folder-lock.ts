@@ -1,21 +1,18 @@
 /**
  * Prevents two processes from using the same folder.
  *
- * The kernel locks the file `gantry.lock` (`exclusive-file.ts`). Unlike a pid file or a socket, this
+ * The kernel locks the file `gantry.lock`. Unlike a pid file or a socket, this
  * lock cannot go stale, and it works across containers that share a volume. `gantry.lock.holder` names
  * the process, only for the error message.
  *
  * A Java broker locks byte 0 of the file `lock` instead. We cannot take that lock, but Linux shows
  * which process holds it. A Java broker that starts after us does not notice our lock.
  */
-import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { type FolderLock } from '../disk.ts';
-import { DiskError } from '../disk-error.ts';
+import { DiskError, type FolderLock } from '../disk.ts';
 import { translated } from './disk-errors.ts';
-import { lockFile } from './exclusive-file.ts';
-import { findLockHolder } from './lock-holder.ts';
 
 const OURS = 'gantry.lock';
 const HOLDER = 'gantry.lock.holder';
@@ -76,5 +73,79 @@ function holderOf(folder: string): string {
     return readFileSync(join(folder, HOLDER), 'utf8');
   } catch {
     return 'another process';
+  }
+}
+
+/** Releases the lock; may be called again. */
+export type Release = () => void;
+
+const SQLITE_BUSY = 5;
+
+/**
+ * Locks a file for one process. The kernel releases the lock when the process dies.
+ *
+ * Node has no API for such locks, but its built-in SQLite uses them: an exclusive transaction on an
+ * empty database holds a POSIX record lock.
+ *
+ * Undefined if the file is already locked, by another process or by this one.
+ */
+export function lockFile(path: string): Release | undefined {
+  const { DatabaseSync } = process.getBuiltinModule('node:sqlite');
+  const database = new DatabaseSync(path, { timeout: 0 });
+  try {
+    // Keep the journal in memory, so that no second file appears. The database is never written.
+    database.exec('PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE');
+  } catch (error) {
+    database.close();
+    const isTaken = error instanceof Error && 'errcode' in error && error.errcode === SQLITE_BUSY;
+    if (isTaken) return undefined;
+    throw error;
+  }
+  return () => {
+    if (database.isOpen) database.close();
+  };
+}
+
+/**
+ * Finds the process that holds a lock on a file, from Linux's `/proc/locks`: `1: POSIX  ADVISORY
+ * WRITE 8511 fe:00:9978239 0 0` (pid, device and inode, first and last byte). Other systems have no
+ * such table, and Linux omits the processes of other containers.
+ */
+export function findLockHolder(path: string): number | undefined {
+  const file = statSync(path, { throwIfNoEntry: false });
+  if (file === undefined) return undefined;
+  return pidsLocking(file.ino).find((pid) => hasOpen(pid, file));
+}
+
+function readLocks(): string[] {
+  try {
+    return readFileSync('/proc/locks', 'utf8').split('\n');
+  } catch {
+    return [];
+  }
+}
+
+function pidsLocking(inode: number): number[] {
+  return readLocks()
+    .map((line) => /POSIX\s+ADVISORY\s+WRITE\s+(\d+)\s+\S+:(\d+)\s/.exec(line))
+    .filter((match) => match !== null && Number(match[2]) === inode)
+    .map((match) => Number(match?.[1]))
+    .filter((pid) => pid > 0);
+}
+
+/**
+ * Whether the process has the file open. `/proc/locks` alone is ambiguous: inode numbers are unique
+ * only within a file system, and the listed device may differ from that of `stat` (overlay, btrfs).
+ */
+function hasOpen(pid: number, file: { dev: number; ino: number }): boolean {
+  const folder = `/proc/${pid}/fd`;
+  try {
+    return readdirSync(folder).some((descriptor) => {
+      const open = statSync(`${folder}/${descriptor}`, { throwIfNoEntry: false });
+      return open?.ino === file.ino && open.dev === file.dev;
+    });
+  } catch {
+    // The process belongs to another user, so its files are hidden. Assume that it holds the lock.
+    return true;
   }
 }

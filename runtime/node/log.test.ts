@@ -1,8 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from 'vitest';
-import { LineWriter } from './line-writer.ts';
-import { jsonLog } from './log.ts';
-import { TerminalLog } from './terminal-log.ts';
+import { jsonLog, LineWriter, TerminalLog } from './log.ts';
 
 function capture(): { lines: string[]; write: (line: string) => void } {
   const lines: string[] = [];

@@ -4,8 +4,7 @@ import { expect, test, vi } from 'vitest';
 import type { Connection, ConnectionEvents, ListenAddress } from '../network.ts';
 import { startReading } from '../stream-connection.ts';
 import { readBorrowed } from './borrowed-input.ts';
-import { nodeNetwork } from './network.ts';
-import { networkError } from './network-errors.ts';
+import { networkError, nodeNetwork } from './network.ts';
 import { nodeLog } from './node-runtime.ts';
 
 const network = nodeNetwork(nodeLog('json'));

@@ -1,4 +1,5 @@
 /** The real network: TCP on `node:net`. */
+
 import {
   createServer,
   type LookupFunction,
@@ -6,6 +7,7 @@ import {
   Socket,
   type SocketConstructorOpts,
 } from 'node:net';
+import type { Timer } from '../clock.ts';
 import type { Log } from '../log.ts';
 import {
   type Address,
@@ -16,15 +18,14 @@ import {
   type Listener,
   type Network,
   NetworkError,
+  type NetworkErrorCode,
+  type ReleasedSocket,
 } from '../network.ts';
-import type { StreamConnection } from '../stream-connection.ts';
+import { StreamConnection } from '../stream-connection.ts';
 import { AcceptTurns, type TurnClock } from './accept-turns.ts';
-import { BacklogAge } from './backlog-age.ts';
 import { borrowedInput, readBorrowed } from './borrowed-input.ts';
 import { HostLookups } from './host-lookups.ts';
 import { findProxyAgent } from './https-proxy.ts';
-import { networkError } from './network-errors.ts';
-import { SocketConnection } from './socket-connection.ts';
 
 /** Maximum number of connections that wait to be accepted, as when many clients reconnect. */
 const BACKLOG = 1024;
@@ -161,4 +162,115 @@ function dial(
       connection.start(events);
     });
   });
+}
+
+/** A TCP connection: a connection over a socket, with its addresses and the system's errors. */
+class SocketConnection extends StreamConnection {
+  backlogMs = 0;
+
+  readonly #socket: Socket;
+  readonly #turns: ReleasedSocket['turns'];
+  #isReleased = false;
+
+  constructor(socket: Socket, turns: ReleasedSocket['turns']) {
+    const remote = { host: withoutIpv6Mapping(socket.remoteAddress), port: socket.remotePort ?? 0 };
+    const local = { host: withoutIpv6Mapping(socket.localAddress), port: socket.localPort ?? 0 };
+    super(socket, { local, remote, explain: explainerFor(remote), after });
+    this.#socket = socket;
+    this.#turns = turns;
+  }
+
+  releaseSocket(unread?: Buffer): ReleasedSocket | undefined {
+    const [stream, { local, remote }] = [this.#socket, this];
+    if (!stream.readable || !stream.writable) return undefined;
+    this.#isReleased = true;
+    this.release();
+    stream.pause();
+    if (unread !== undefined) stream.unshift(Buffer.from(unread));
+    return { stream, local, remote, explain: explainerFor(remote), turns: this.#turns };
+  }
+
+  keepProcess(isKept: boolean): void {
+    if (isKept) this.#socket.ref();
+    else this.#socket.unref();
+  }
+
+  override close(): void {
+    if (this.#isReleased) this.destroy();
+    else super.close();
+  }
+}
+
+function explainerFor(remote: Address): (error: Error) => Error {
+  return (error) => networkError(`go on talking to ${formatAddress(remote)}`, error);
+}
+
+/** A timer that does not keep the process alive, for connections that are closing. */
+function after(delayMs: number, run: () => void): Timer {
+  const timeout = setTimeout(run, delayMs).unref();
+  return { cancel: () => clearTimeout(timeout) };
+}
+
+/** Removes the prefix `::ffff:`, with which a dual-stack listener reports IPv4 addresses. */
+function withoutIpv6Mapping(address = ''): string {
+  return address.replace(/^::ffff:(?=\d+\.)/i, '');
+}
+
+const CODES: Readonly<Record<string, readonly [NetworkErrorCode, string]>> = {
+  EADDRINUSE: ['AddressInUse', 'the address is in use by another process'],
+  EADDRNOTAVAIL: ['AddressNotAvailable', 'this machine has no such address'],
+  ECONNREFUSED: ['Refused', 'nothing listens there'],
+  ECONNRESET: ['Reset', 'the peer reset the connection'],
+  EPIPE: ['Reset', 'the peer closed the connection'],
+  ETIMEDOUT: ['TimedOut', 'no answer in time'],
+  ENOTFOUND: ['UnknownHost', 'the name is unknown'],
+  EAI_AGAIN: ['UnknownHost', 'the name cannot be resolved now'],
+};
+
+/**
+ * Translates the system's network errors into `NetworkError`.
+ *
+ * `action` is for the message "Cannot <action>", such as "listen on 127.0.0.1:9876".
+ */
+export function networkError(action: string, cause: Error): NetworkError {
+  const systemCode = findCode(cause);
+  const [code, reason] = CODES[systemCode] ?? ['Other', cause.message];
+  return new NetworkError(code, `Cannot ${action}: ${reason}`, { cause });
+}
+
+/** The system's error code. If a host has several addresses, the first address's error is used. */
+function findCode(error: Error): string {
+  if ('code' in error && typeof error.code === 'string') return error.code;
+  const first: unknown = error instanceof AggregateError ? error.errors[0] : undefined;
+  return first instanceof Error ? findCode(first) : '';
+}
+
+/**
+ * Tells how long the connections of a listener may have waited to be accepted. The kernel does not say
+ * that. But Node accepts one in each turn of its event loop, so a turn without one shows an empty backlog.
+ */
+export class BacklogAge {
+  readonly #clock: TurnClock;
+  /** When the backlog was last empty. Undefined while it is. */
+  #sinceMs: number | undefined;
+  #hasAccepted = false;
+
+  constructor(clock: TurnClock) {
+    this.#clock = clock;
+  }
+
+  /** Returns for how long the backlog has not been empty. */
+  noteAccepted(): number {
+    const nowMs = this.#clock.now();
+    this.#hasAccepted = true;
+    if (this.#sinceMs === undefined) this.#clock.endOfTurn(this.#endTurn);
+    this.#sinceMs ??= nowMs;
+    return nowMs - this.#sinceMs;
+  }
+
+  readonly #endTurn = (): void => {
+    if (this.#hasAccepted) this.#clock.endOfTurn(this.#endTurn);
+    else this.#sinceMs = undefined;
+    this.#hasAccepted = false;
+  };
 }

@@ -1,17 +1,15 @@
 /** The `Runtime` of production, put together from the adapters in this folder. */
-
+import { randomBytes, randomInt } from 'node:crypto';
 import { writeSync } from 'node:fs';
 import { isatty } from 'node:tty';
 import { InternalErrors } from '../containment.ts';
 import type { Log } from '../log.ts';
+import type { Random } from '../random.ts';
 import type { Runtime } from '../runtime.ts';
 import { nodeClock } from './clock.ts';
 import { nodeDisk } from './disk.ts';
-import { LineWriter } from './line-writer.ts';
-import { jsonLog } from './log.ts';
+import { jsonLog, LineWriter, TerminalLog } from './log.ts';
 import { nodeNetwork } from './network.ts';
-import { nodeRandom } from './random.ts';
-import { TerminalLog } from './terminal-log.ts';
 
 const STDOUT = 1;
 
@@ -41,3 +39,9 @@ export function nodeLog(form: 'json' | 'text' = isatty(STDOUT) ? 'text' : 'json'
   if (form === 'json') return jsonLog(lines);
   return new TerminalLog({ write: (line) => lines.write(line), wallMs: () => Date.now() });
 }
+
+/** Randomness from the operating system. */
+const nodeRandom: Random = {
+  below: (limit) => randomInt(limit),
+  bytes: (count) => randomBytes(count),
+};

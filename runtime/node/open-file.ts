@@ -17,8 +17,7 @@ import {
   writevSync,
 } from 'node:fs';
 import { assert } from '../assert.ts';
-import type { OpenFile, ReadDone } from '../disk.ts';
-import type { DiskError } from '../disk-error.ts';
+import type { DiskError, OpenFile, ReadDone } from '../disk.ts';
 import { diskError, translated } from './disk-errors.ts';
 
 const FLAGS = {

@@ -12,8 +12,7 @@ import {
 } from 'node:fs';
 import { type FileHandle, mkdir, open, readdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import type { FileRange, FileWrite, RunningWrites, Unsynced } from '../background-disk.ts';
-import type { DiskError } from '../disk-error.ts';
+import type { DiskError, FileRange, FileWrite, RunningWrites, Unsynced } from '../disk.ts';
 import { diskError } from './disk-errors.ts';
 import { RIGHTS } from './open-file.ts';
 

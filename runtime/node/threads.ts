@@ -1,5 +1,6 @@
-/** Starts a small thread from the text of a function, so that a bundle needs no file for it. */
+/** Starts threads. A small one comes from the text of a function, so that it needs no file in a bundle. */
 import type { MessagePort, Worker } from 'node:worker_threads';
+import type { SecondThread } from '../second-thread.ts';
 
 /** The function must use nothing from outside its own source text, except globals. */
 export type ThreadMain<Data> = (port: MessagePort, data: Data) => void;
@@ -19,4 +20,27 @@ export function startThread<Data>(main: ThreadMain<Data>, data: Data): Worker | 
   } catch {
     return undefined;
   }
+}
+
+/** The second thread as a worker, which gets the shared memory as its `workerData`. */
+export function nodeSecondThread(program: URL): SecondThread {
+  return {
+    loopCpuMs() {
+      const { user, system } = process.threadCpuUsage();
+      return (user + system) / 1000;
+    },
+    start(workerData, onFailed) {
+      const threads = process.getBuiltinModule('node:worker_threads');
+      const resourceLimits = { maxYoungGenerationSizeMb: 1 };
+      let worker: Worker | undefined;
+      try {
+        worker = new threads.Worker(program, { execArgv: [], resourceLimits, workerData });
+        worker.on('error', onFailed).unref();
+      } catch (error) {
+        // The process may have reached its limit of threads.
+        setImmediate(onFailed, error);
+      }
+      return { stop: () => void worker?.terminate() };
+    },
+  };
 }

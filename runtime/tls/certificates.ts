@@ -5,14 +5,13 @@
  */
 import { type KeyObject, X509Certificate } from 'node:crypto';
 import type { SecureContext, TLSSocket } from 'node:tls';
-import { DiskError } from '../disk-error.ts';
+import { DiskError } from '../disk.ts';
 import { readBytes } from '../durable-file.ts';
 import type { Runtime } from '../runtime.ts';
 import { requireAsciiValues } from '../typed-text.ts';
 import { makeCertificate } from './make-certificate.ts';
 import { hasOldCipher, openPrivateKey } from './private-key.ts';
 import { contextOptionsOf, type TlsChoice } from './tls-choice.ts';
-import { TlsError } from './tls-error.ts';
 import { tlsModule } from './tls-module.ts';
 import { namesIn } from './tls-peer.ts';
 import type { KeyPair } from './x509.ts';
@@ -227,4 +226,9 @@ export function whyUntrusted(socket: TLSSocket): string | undefined {
   if (typeof verify !== 'function') return 'this Node cannot verify certificates of clients';
   const error: unknown = Reflect.apply(verify, handle, []);
   return error instanceof Error ? `the client's certificate: ${error.message}` : undefined;
+}
+
+/** The error for an unusable certificate, key or PEM file. A person has to correct it. */
+export class TlsError extends Error {
+  override readonly name = 'TlsError';
 }

@@ -76,13 +76,7 @@ export const targets: Readonly<Record<string, Target>> = {
   },
   hpack: {
     load: () => import('./targets/hpack.ts'),
-    sources: [
-      'grpc/header-',
-      'grpc/huffman.ts',
-      'grpc/literal-cache.ts',
-      'grpc/request-headers.ts',
-      'grpc/timeout.ts',
-    ],
+    sources: ['grpc/header-', 'grpc/huffman.ts', 'grpc/request-headers.ts', 'grpc/deadlines.ts'],
   },
   protobuf: {
     load: () => import('./targets/protobuf.ts'),

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { Holders } from './holders.ts';
+import { Holders } from './shares.ts';
 
 test('finds a holder at least half as large as the largest, and looks at few', async () => {
   const sizes = fc.array(fc.nat(100_000), { minLength: 2, maxLength: 1000, size: 'max' });

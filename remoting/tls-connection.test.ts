@@ -9,8 +9,7 @@ import {
   tlsModule,
 } from '../runtime/mod.ts';
 import { serverCertificate, serverKey } from '../test/fakes/certificates.ts';
-import { connectionOverTls } from './tls-connection.ts';
-import { readBorrowed } from './tls-input.ts';
+import { connectionOverTls, readBorrowed } from './tls-connection.ts';
 
 /** A stream whose writes are sent at once, and arrive in the next turn. */
 function streamTo(peer: () => ConnectionEvents): ConnectionDuplex {

@@ -131,7 +131,8 @@ export class ConfiguredUsers {
       );
     // The files may be replaced during a read, which would mix old and new values. So read them twice,
     // and a third time if the two results differ.
-    const [first, second] = [readAll(), readAll()];
+    const first = readAll();
+    const second = readAll();
     const account = first.every((text, at) => text === second[at]) ? second : readAll();
     if (account[0] && account[1]) return account;
     const expected = 'the files "username" and "password", neither empty';

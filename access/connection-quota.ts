@@ -58,7 +58,8 @@ export class ConnectionQuota {
       this.#noteRefusal('quota.connections', { user: name });
       return refusal(`user ${name} has used its quota of ${user?.quota?.connections} connections`);
     }
-    const [used, allowed] = [this.countOfTenant(full.name), full.limits.get('connections')];
+    const used = this.countOfTenant(full.name);
+    const allowed = full.limits.get('connections');
     this.#noteRefusal('tenant.connections', { tenant: full.name, used, allowed });
     return refusal(
       `tenant ${full.name} uses ${used} connections, and its limit connections is ${allowed}`,

@@ -75,7 +75,8 @@ export class S3Versions implements Versions {
 
   async *listHidden(prefix: string): AsyncGenerator<HiddenObject[]> {
     const { ask, folder } = this.#parts;
-    let [place, carried] = [{}, [] as Version[]];
+    let place = {};
+    let carried: Version[] = [];
     for (let hasMore = true; hasMore;) {
       const query = { versions: '', prefix: folder + prefix, ...place };
       const page = await ask(

@@ -44,7 +44,8 @@ export function readJsonSettings({ name, text }: SettingsFile): FileReading {
 /** The line on which each quoted string first appears; undefined if the file is nested too deeply. */
 function findLines(source: string): Map<string, number> | undefined {
   const lines = new Map<string, number>();
-  let [line, depth] = [1, 0];
+  let line = 1;
+  let depth = 0;
   for (const [token] of source.matchAll(TOKENS)) {
     if (token === '\n') line++;
     else if ('[{'.includes(token)) depth++;

@@ -76,7 +76,8 @@ export function withoutPasswords(text: string): string {
   const inner = INNER_SECRET.exec(text);
   const start = inner === null ? text : text.slice(0, inner.index + inner[0].length) + HIDDEN;
   // Hide the password in `https://name:password@host`, with or without `https://`.
-  const [colon, at] = [start.indexOf(':'), start.lastIndexOf('@')];
+  const colon = start.indexOf(':');
+  const at = start.lastIndexOf('@');
   if (colon < 0 || at < colon) return start;
   return (
     start.slice(0, colon + (start.startsWith('://', colon) ? 3 : 1)) + HIDDEN + start.slice(at)

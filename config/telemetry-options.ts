@@ -13,7 +13,8 @@ const URL_FORM = /^(?:(?:(https?):\/\/)?(?:([\w.-]+)|\[([\da-fA-F:.]+)\])(?::(\d
 export function parseTarget(url: string): { isSecure: boolean; address: Address } | undefined {
   const [, scheme, name, ip, digits] = URL_FORM.exec(url) ?? [];
   const isSecure = scheme !== 'http';
-  const [host, port] = [name ?? ip, Number(digits ?? (isSecure ? 443 : 80))];
+  const host = name ?? ip;
+  const port = Number(digits ?? (isSecure ? 443 : 80));
   return host === undefined || port > 65_535 ? undefined : { isSecure, address: { host, port } };
 }
 

@@ -120,7 +120,8 @@ export class Member {
 }
 
 function abortWhenBlocked(clock: Clock, broker: HostedBroker): Timer {
-  let [seen, checks] = [broker.beats(), 0];
+  let seen = broker.beats();
+  let checks = 0;
   return clock.every(CHECK_MS, () => {
     const beats = broker.beats();
     checks = beats === seen ? checks + 1 : 0;

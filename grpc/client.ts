@@ -282,7 +282,8 @@ class Link implements ConnectionEvents {
 
   /** Writes all frames so far, and as much of the request as flow control allows. */
   #flush(): void {
-    const [call, connection] = [this.#call, this.#connection];
+    const call = this.#call;
+    const connection = this.#connection;
     if (connection === undefined) return;
     if (call !== undefined) this.#addRequest(call);
     if (this.#output.length > 0) connection.writeAll(this.#output);

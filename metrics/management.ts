@@ -139,7 +139,8 @@ function listen(
  * Returns a function that ends all connections.
  */
 function limitConnections(server: Server, tls: ManagementTls | undefined): () => void {
-  const [idle, busy] = [new Set<Socket>(), new Set<Socket>()];
+  const idle = new Set<Socket>();
+  const busy = new Set<Socket>();
   server.on('connection', (socket) => {
     if (idle.size + busy.size >= CONNECTIONS_MAX) {
       const [oldest] = idle.size > 0 ? idle : busy;

@@ -4,7 +4,10 @@
  */
 const INITIAL_BYTES = 16 * 1024;
 const ASCII_END = 0x80;
-const [NEWLINE, QUOTE, ZERO, BACKSLASH] = [0x0a, 0x22, 0x30, 0x5c];
+const NEWLINE = 0x0a;
+const QUOTE = 0x22;
+const ZERO = 0x30;
+const BACKSLASH = 0x5c;
 /** A UTF-16 unit takes at most three bytes in UTF-8, or two bytes as an escape. */
 const BYTES_PER_UNIT_MAX = 3;
 

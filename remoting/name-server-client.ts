@@ -38,7 +38,8 @@ export class NameServerClient {
   }
 
   async #ask<Q, A>(row: TypedRow<Q, A>, request: TypedRequest<Q>) {
-    const [addresses, first] = [this.#addresses, this.#current];
+    const addresses = this.#addresses;
+    const first = this.#current;
     if (addresses.length === 0) {
       throw new NetworkError('UnknownHost', 'Cannot ask a name server: none has been found yet');
     }

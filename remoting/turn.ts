@@ -167,10 +167,12 @@ export class Turn {
    */
   #serve(line: Set<PausedInput>, msMax: number): void {
     const sliceMs = msMax / line.size;
-    let [count, spentMs] = [line.size, 0];
+    let count = line.size;
+    let spentMs = 0;
     for (const input of line) {
       if (count-- === 0 || spentMs >= msMax) return;
-      const [startMs, { expectedMs }] = [this.#clock.monotonicMs(), input];
+      const startMs = this.#clock.monotonicMs();
+      const { expectedMs } = input;
       this.#longFromMs = startMs + sliceMs;
       this.#tooLongFromMs = Number.POSITIVE_INFINITY;
       line.delete(input);

@@ -75,7 +75,8 @@ export class KeySource {
         : await discoverKeys(this.#runtime, this.#settings);
       const text = JSON.stringify(keys);
       if (text === this.#text) return;
-      [this.keys, this.#text] = [signingKeysOf(keys), text];
+      this.keys = signingKeysOf(keys);
+      this.#text = text;
       this.#onChange();
       const count = this.keys.length;
       const leftOut = keys.length - count;

@@ -200,7 +200,8 @@ export class SignIn {
         ? this.#byToken(claim, tokenSubject)
         : byCertificate;
     if (typeof proof === 'number') {
-      [this.#proved, this.endMs] = [user, proof];
+      this.#proved = user;
+      this.endMs = proof;
       this.#isByToken = typeof byCertificate !== 'number';
       return undefined;
     }

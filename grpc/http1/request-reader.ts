@@ -13,7 +13,9 @@ import type { HttpRequest } from '../http-stream.ts';
 
 export const HEAD_BYTES_MAX = HEADER_LIST_BYTES_MAX;
 const LINE_BYTES_MAX = 256;
-const [CR, LF, SPACE] = [0x0d, 0x0a, 0x20];
+const CR = 0x0d;
+const LF = 0x0a;
+const SPACE = 0x20;
 const EMPTY_LINE = Buffer.from('\r\n\r\n');
 
 const REQUEST_LINE =

@@ -192,7 +192,8 @@ export class Http1Session
   }
 
   sendRefusal(): void {
-    const [stream, response] = [this.#stream, this.#parts.lateAnswers?.http1];
+    const stream = this.#stream;
+    const response = this.#parts.lateAnswers?.http1;
     assert(stream !== undefined && response !== undefined, 'a refused request');
     this.#writer.sendWhole(stream, response);
   }

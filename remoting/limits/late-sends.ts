@@ -30,7 +30,9 @@ const BINARY_OPAQUE_START = 13;
 const JSON_FRAME = encodeCommand(toCommand(REFUSAL, LONGEST_OPAQUE, ANSWER_FLAG, 'JSON'));
 const JSON_OPAQUE_START = JSON_FRAME.indexOf(String(LONGEST_OPAQUE));
 const JSON_OPAQUE_END = JSON_OPAQUE_START + String(LONGEST_OPAQUE).length;
-const [SPACE, MINUS, ZERO] = [0x20, 0x2d, 0x30];
+const SPACE = 0x20;
+const MINUS = 0x2d;
+const ZERO = 0x30;
 // JSON allows spaces before a number, so each `opaque` fits the same place.
 JSON_FRAME.fill(SPACE, JSON_OPAQUE_START, JSON_OPAQUE_END);
 

@@ -118,7 +118,8 @@ export class SlicingConnection extends StreamConnection {
       this.#sliceBytes = this.#allowance.grow(this.#sliceBytes, this.#queuedBytes);
     }
     const queue = this.#queue;
-    let [count, left] = [0, this.#sliceBytes];
+    let count = 0;
+    let left = this.#sliceBytes;
     for (const { length } of queue) {
       if (length > left) break;
       count++;

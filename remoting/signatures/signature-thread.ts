@@ -65,10 +65,13 @@ export class SignatureThread {
   }
 
   #endPeriod(secondThread: SecondThread, nowMs: number): void {
-    const [ms, cpuMs] = [nowMs - this.#periodStartMs, secondThread.loopCpuMs()];
+    const ms = nowMs - this.#periodStartMs;
+    const cpuMs = secondThread.loopCpuMs();
     const share = (cpuMs - this.#periodStartCpuMs) / ms;
     const isLoaded = this.#periodRequests >= REQUESTS_PER_MS_MIN * ms;
-    [this.#periodStartMs, this.#periodStartCpuMs, this.#periodRequests] = [nowMs, cpuMs, 0];
+    this.#periodStartMs = nowMs;
+    this.#periodStartCpuMs = cpuMs;
+    this.#periodRequests = 0;
     const isUsed = this.input !== undefined;
     const callsForChange = isLoaded && (isUsed ? share < END.share : share > BEGIN.share);
     this.#periods = callsForChange ? this.#periods + 1 : 0;

@@ -73,7 +73,8 @@ export class Holders<T> {
    * compared holders is larger than `asker`.
    */
   largest(asker: T): T {
-    let [found, left] = [asker, COMPARED_MAX];
+    let found = asker;
+    let left = COMPARED_MAX;
     for (const holder of this.#classes.find(({ size }) => size > 0) ?? []) {
       if (this.#sizeOf(holder) > this.#sizeOf(found)) found = holder;
       if (--left === 0) break;

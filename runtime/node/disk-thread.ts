@@ -110,7 +110,9 @@ function newProgress(): Int32Array {
 
 function serveJobs(port: MessagePort): void {
   const fs = process.getBuiltinModule('node:fs');
-  const [isStopped, isRunning, count] = [0, 1, 2];
+  const isStopped = 0;
+  const isRunning = 1;
+  const count = 2;
   const scratch = Buffer.allocUnsafeSlow(256 * 1024);
 
   function write(path: string, bytes: Uint8Array, position: number, fileBytes: number): void {

@@ -181,7 +181,8 @@ class SocketConnection extends StreamConnection {
   }
 
   releaseSocket(unread?: Buffer): ReleasedSocket | undefined {
-    const [stream, { local, remote }] = [this.#socket, this];
+    const stream = this.#socket;
+    const { local, remote } = this;
     if (!stream.readable || !stream.writable) return undefined;
     this.#isReleased = true;
     this.release();

@@ -7,7 +7,7 @@
  */
 import { type brokerRequests, Failure } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
-import { type Clock, sleep } from '../../runtime/mod.ts';
+import { BoundedMap, type Clock, sleep } from '../../runtime/mod.ts';
 import { type SummaryParts, SummaryRows, type SummaryStep } from './summary-rows.ts';
 
 const READINGS_MAX = 8;
@@ -26,7 +26,7 @@ export function summaryHandlers(
 ): Pick<Handlers<typeof brokerRequests>, 'GET_BROKER_SUMMARY'> {
   const { clock } = parts;
   const rows = new SummaryRows(parts);
-  const unfinished = new Map<string, Steps>();
+  const unfinished = new BoundedMap<string, Steps>(READINGS_MAX);
   let running = 0;
   let cursorCount = 0;
   const take = (cursor: string): Steps => {
@@ -35,8 +35,6 @@ export function summaryHandlers(
     throw new Failure('InvalidParameter', 'Cannot continue the summary: its cursor has expired');
   };
   const keep = (steps: Steps): string => {
-    const [oldest = ''] = unfinished.keys();
-    if (unfinished.size >= READINGS_MAX) unfinished.delete(oldest);
     const cursor = `${clock.wallMs()}-${++cursorCount}`;
     unfinished.set(cursor, steps);
     return cursor;

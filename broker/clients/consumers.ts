@@ -10,6 +10,7 @@
 import type { ConsumerData } from '../../protocol/bodies/mod.ts';
 import { CLIENT_ID, type WireFields } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
+import { BoundedMap } from '../../runtime/mod.ts';
 import type { Subscription } from './subscription.ts';
 
 export interface Member {
@@ -66,7 +67,7 @@ export class Consumers {
   readonly #groups = new Map<string, ConsumerGroup>();
   /** The groups of each connection. When a connection closes, only these groups need a visit. */
   readonly #joined = new Map<ServerConnection, Set<ConsumerGroup>>();
-  readonly #left = new Map<string, ReadonlySet<string>>();
+  readonly #left = new BoundedMap<string, ReadonlySet<string>>(LEFT_MAX);
   readonly #onChanged: (group: ConsumerGroup) => void;
   /** Increases with each heartbeat, and when a group becomes empty. Callers use it to renew caches. */
   changes = 0;
@@ -203,8 +204,6 @@ export class Consumers {
     this.changes++;
     this.#groups.delete(name);
     this.#left.set(name, new Set(subscriptions.keys()));
-    const [first] = this.#left.keys();
-    if (this.#left.size > LEFT_MAX && first !== undefined) this.#left.delete(first);
   }
 }
 

@@ -2,6 +2,7 @@
 
 import type { PropertyList, PropertyLookup } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
+import { BoundedMap } from '../../runtime/mod.ts';
 import { connectionsOfClient } from './client-paths.ts';
 import type { Member } from './consumers.ts';
 
@@ -27,7 +28,7 @@ export class Producers {
   readonly #ids = new WeakMap<ServerConnection, Set<string>>();
   readonly #transactionTopics = new WeakMap<ServerConnection, Set<string>>();
   /** Transaction topics of clients that may reconnect, by user and client id. The oldest is first. */
-  readonly #leftTopics = new Map<string, Set<string>>();
+  readonly #leftTopics = new BoundedMap<string, Set<string>>(LEFT_MAX.clients);
   /** The user of each connection's last heartbeat; empty if it was not verified. */
   readonly #userNames = new WeakMap<ServerConnection, string>();
 
@@ -177,7 +178,6 @@ export class Producers {
     ) {
       return;
     }
-    const left = this.#leftTopics.set(`${this.#userOf(connection)} ${clientId}`, topics);
-    if (left.size > LEFT_MAX.clients) left.delete(left.keys().next().value as string);
+    this.#leftTopics.set(`${this.#userOf(connection)} ${clientId}`, topics);
   }
 }

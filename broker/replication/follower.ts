@@ -10,6 +10,7 @@ import { RemoteRefusal, RemotingClient, withinGroup } from '../../remoting/mod.t
 import {
   type Address,
   assert,
+  backOffMs,
   DiskError,
   formatAddress,
   NetworkError,
@@ -43,9 +44,8 @@ import type { ReplicaState } from './state/replica-state.ts';
 
 /** Timeout of PREPARE_REPLICA. A master with large tables needs some seconds for a snapshot. */
 const PREPARE_MS = 10_000;
-/** First delay before reconnecting. It is short, because senders may be waiting for this replica. */
-const RETRY_MS = 50;
-const RETRY_MS_MAX = 1000;
+/** Delays before reconnecting. They are short, because senders may be waiting for this replica. */
+const RETRY = { firstMs: 50, maxMs: 1000 };
 /** Delay before the next attempt if this log does not match the master's. */
 const REFUSED_RETRY_MS = 10_000;
 
@@ -243,8 +243,7 @@ export class Follower {
     for (let failures = 0; isWanted(); failures++) {
       const outcome = await this.#copy(address, isWanted).catch((error) => this.#onFailure(error));
       if (outcome !== undefined) failures = 0;
-      const soonMs = Math.min(RETRY_MS_MAX, RETRY_MS * 2 ** failures);
-      const delayMs = outcome === 'refused' ? REFUSED_RETRY_MS : soonMs;
+      const delayMs = outcome === 'refused' ? REFUSED_RETRY_MS : backOffMs(RETRY, failures);
       if (isWanted()) await sleep(this.#parts.runtime.clock, delayMs);
     }
   }

@@ -7,8 +7,14 @@
  * offset. So a replica uses only what its master has offered.
  */
 import { clientTlsOf, overTls, plainOf, serverTlsOf, serveTls } from '../../remoting/mod.ts';
-import type { Address, Connection, ConnectionEvents } from '../../runtime/mod.ts';
-import { formatAddress, SampledWarning } from '../../runtime/mod.ts';
+import {
+  type Address,
+  BoundedMap,
+  type Connection,
+  type ConnectionEvents,
+  formatAddress,
+  SampledWarning,
+} from '../../runtime/mod.ts';
 import type { LinkParts } from './link.ts';
 import type { Prepared } from './log-fit.ts';
 
@@ -29,7 +35,7 @@ export class ReplicaGate {
   readonly #tls: ReturnType<typeof serverTlsOf>;
   readonly #needsTicket: boolean;
   /** When each ticket expires. */
-  readonly #tickets = new Map<string, number>();
+  readonly #tickets = new BoundedMap<string, number>(TICKETS_MAX);
   /** For each connection that awaits admission, a function that closes it. */
   readonly #openings = new Set<(reason: string) => void>();
   readonly #tolerated = new WeakSet<Connection>();
@@ -51,8 +57,6 @@ export class ReplicaGate {
     const { clock, random } = this.#parts.runtime;
     const takesTls = this.#tls === undefined ? undefined : true;
     if (!this.#needsTicket || !isForBroker) return { takesTls };
-    const [oldest = ''] = this.#tickets.keys();
-    if (this.#tickets.size >= TICKETS_MAX) this.#tickets.delete(oldest);
     const ticket = String.fromCodePoint(TICKET_START) + random.bytes(16).toString('hex');
     this.#tickets.set(ticket, clock.monotonicMs() + TICKET_MS);
     return { takesTls, ticket };

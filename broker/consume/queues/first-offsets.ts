@@ -8,7 +8,7 @@
  * whose time is forgotten may get old messages, but misses none.
  */
 import { Failure, GROUP_LENGTH_MAX, isRetryTopic } from '../../../protocol/mod.ts';
-import { andThen, type Clock } from '../../../runtime/mod.ts';
+import { andThen, BoundedMap, type Clock } from '../../../runtime/mod.ts';
 import type { ConsumeQueue, SearchStore } from '../../../store/mod.ts';
 import { queuesOf } from '../../clients/progress.ts';
 import type { GroupsElsewhere } from '../../clients/readers/groups-elsewhere.ts';
@@ -34,9 +34,9 @@ const ENTRIES_MAX = 10_000;
 export class FirstOffsets {
   readonly #parts: FirstOffsetsParts;
   /** By `topic@group`: when the group last came without any offset in the topic (monotonic). */
-  readonly #beganMs = new Map<string, number>();
+  readonly #beganMs = new BoundedMap<string, number>(ENTRIES_MAX);
   /** By topic: since when one of its broker groups does not answer (monotonic). */
-  readonly #silentSinceMs = new Map<string, number>();
+  readonly #silentSinceMs = new BoundedMap<string, number>(ENTRIES_MAX);
 
   constructor(parts: FirstOffsetsParts) {
     this.#parts = parts;
@@ -46,7 +46,7 @@ export class FirstOffsets {
   noteArrival(topic: string, group: string): void {
     const { clock, offsets } = this.#parts;
     if (offsets.has(topic, group) || group.length > GROUP_LENGTH_MAX) return;
-    remember(this.#beganMs, `${topic}@${group}`, clock.monotonicMs());
+    this.#beganMs.renew(`${topic}@${group}`, clock.monotonicMs());
   }
 
   /** For each group with an offset in the topic: how many milliseconds ago it began. */
@@ -102,7 +102,7 @@ export class FirstOffsets {
   #requireNoWait(topic: string, silent: readonly string[]): void {
     const nowMs = this.#parts.clock.monotonicMs();
     const sinceMs = this.#silentSinceMs.get(topic) ?? nowMs;
-    remember(this.#silentSinceMs, topic, sinceMs);
+    this.#silentSinceMs.renew(topic, sinceMs);
     if (nowMs - sinceMs >= SILENT_MS_MAX) return;
     throw new Failure(
       'ServiceNotAvailable',
@@ -114,10 +114,4 @@ export class FirstOffsets {
     const { clock, store } = this.#parts;
     return store.times.search(queues, Math.max(0, clock.wallMs() - ageMs), 'LOWER');
   }
-}
-
-function remember(table: Map<string, number>, key: string, timeMs: number): void {
-  table.delete(key);
-  table.set(key, timeMs);
-  if (table.size > ENTRIES_MAX) table.delete(table.keys().next().value as string);
 }

@@ -22,6 +22,7 @@ import {
   SYS_FLAG,
 } from '../../../protocol/mod.ts';
 import {
+  backOffMs,
   type Clock,
   type InternalErrors,
   type Log,
@@ -50,7 +51,7 @@ export interface LateMessagesParts {
 /** The group under which progress is stored. It is a system group, so tools do not show it. */
 const GROUP = 'CID_RMQ_SYS_LATE_MESSAGES';
 const SCAN_MS = 1000;
-const PAUSE_MS_MAX = 300_000;
+const PAUSES = { firstMs: 2000, maxMs: 300_000 };
 /** The properties that made the message wait, and the properties that each broker adds itself. */
 const DROPPED = [
   ...DELAY_PROPERTIES,
@@ -66,7 +67,7 @@ export class LateMessages {
   #timer: Timer | undefined;
   #isBusy = false;
   #hasFailed = false;
-  #pause = { durationMs: SCAN_MS, untilMs: 0 };
+  #pause = { count: 0, untilMs: 0 };
 
   constructor(parts: LateMessagesParts) {
     this.#parts = parts;
@@ -102,8 +103,8 @@ export class LateMessages {
     } catch (error) {
       if (!(error instanceof Failure) && !(error instanceof NetworkError)) throw error;
       if (error instanceof Failure && error.fate === 'unknown') {
-        const durationMs = Math.min(2 * this.#pause.durationMs, PAUSE_MS_MAX);
-        this.#pause = { durationMs, untilMs: clock.monotonicMs() + durationMs };
+        const { count } = this.#pause;
+        this.#pause = { count: count + 1, untilMs: clock.monotonicMs() + backOffMs(PAUSES, count) };
       }
       const reason = error.message;
       if (!this.#hasFailed) {
@@ -182,7 +183,7 @@ export class LateMessages {
     };
     const brokerName = await otherBrokers.findLeader(topic, queueId);
     await otherBrokers.ask({ brokerName, topic }, brokerRequests.SEND_MESSAGE, { header, body });
-    this.#pause = { durationMs: SCAN_MS, untilMs: 0 };
+    this.#pause = { count: 0, untilMs: 0 };
   }
 
   #commit({ topic, queueId }: ConsumeQueue, offset: number): void {

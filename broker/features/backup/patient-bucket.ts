@@ -4,9 +4,9 @@
  * usually comes from wrong settings.
  */
 import { type Bucket, BucketError, type ListedObject } from '../../../bucket/mod.ts';
-import { type Runtime, sleep } from '../../../runtime/mod.ts';
+import { backOffMs, type Runtime, sleep } from '../../../runtime/mod.ts';
 
-const PAUSE_MS = { min: 1000, max: 30_000 };
+const PAUSES = { firstMs: 1000, maxMs: 30_000 };
 
 export function patientBucket(
   { clock, log }: Pick<Runtime, 'clock' | 'log'>,
@@ -14,7 +14,7 @@ export function patientBucket(
 ): Bucket {
   let hasAnswered = false;
   const repeat = async <T>(read: () => Promise<T>): Promise<T> => {
-    for (let pauseMs = PAUSE_MS.min; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS.max)) {
+    for (let repeats = 0; ; repeats++) {
       try {
         const result = await read();
         hasAnswered = true;
@@ -23,7 +23,7 @@ export function patientBucket(
         if (!(error instanceof BucketError) || error.isRefusal || !hasAnswered) throw error;
         log.warn('The restore waits for the bucket', { reason: error.message });
       }
-      await sleep(clock, pauseMs);
+      await sleep(clock, backOffMs(PAUSES, repeats));
     }
   };
   return {

@@ -9,8 +9,10 @@
  * commit advances each version's offset, but never past an unconsumed message of that version which the
  * consumer has not received from this broker.
  */
+
 import { CONSUMER_VERSIONS, type ConsumerVersion } from '../../../protocol/bodies/mod.ts';
 import type { ServerConnection } from '../../../remoting/mod.ts';
+import { BoundedMap } from '../../../runtime/mod.ts';
 import type { ConsumeQueue } from '../../../store/mod.ts';
 import type { ConsumerOffsets, VersionOffsets } from '../../tables/offsets/consumer-offsets.ts';
 import type { GroupQueue } from '../../tables/offsets/group-queue.ts';
@@ -40,7 +42,7 @@ export class PulledQueue {
   readonly #parts: QueueParts;
   readonly #versions: VersionOffsets;
   /** The reader that has been silent longest comes first. */
-  readonly #readers = new Map<string, Reader>();
+  readonly #readers = new BoundedMap<string, Reader>(READERS_MAX);
 
   constructor(
     parts: QueueParts,
@@ -71,10 +73,7 @@ export class PulledQueue {
     const { stable = 0, canary = 0 } = former?.given ?? {};
     const given = { stable: Math.min(stable, offset), canary: Math.min(canary, offset) };
     const reader = { givenMs: 0, stale: undefined, ...former, clientId, connection, given };
-    this.#readers.delete(clientId);
-    this.#readers.set(clientId, reader);
-    const [oldest = ''] = this.#readers.keys();
-    if (this.#readers.size > READERS_MAX) this.#readers.delete(oldest);
+    this.#readers.renew(clientId, reader);
     return reader;
   }
 

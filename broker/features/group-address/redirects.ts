@@ -9,7 +9,7 @@
  */
 import { type brokerRequests, Failure, followsGoAway, JAVA } from '../../../protocol/mod.ts';
 import type { Handlers, Request, ServerConnection } from '../../../remoting/mod.ts';
-import { type Clock, sleep } from '../../../runtime/mod.ts';
+import { BoundedMap, type Clock, sleep } from '../../../runtime/mod.ts';
 import { isRelayed } from '../../clients/client-paths.ts';
 import type { Consumers } from '../../clients/consumers.ts';
 import type { Producers } from '../../clients/producers.ts';
@@ -72,7 +72,7 @@ class Redirects {
   readonly #parts: RedirectParts;
   readonly #dueFromMs = new WeakMap<ServerConnection, number>();
   /** Counts redirects by client id, to limit them: a load balancer may always pick the same slave. */
-  readonly #attempts = new Map<string, number>();
+  readonly #attempts = new BoundedMap<string, number>(COUNTED_MAX.clients);
   #check = { untilMs: -Infinity, isWhole: Promise.resolve(false) };
 
   constructor(parts: RedirectParts) {
@@ -109,9 +109,7 @@ class Redirects {
   #prepare(clientId: string, connection: ServerConnection): Promise<void> {
     const { clock } = this.#parts;
     connection.wasSentAway = true;
-    const attempts = this.#attempts.set(clientId, (this.#attempts.get(clientId) ?? 0) + 1);
-    const [oldest = ''] = attempts.keys();
-    if (attempts.size > COUNTED_MAX.clients) attempts.delete(oldest);
+    this.#attempts.set(clientId, (this.#attempts.get(clientId) ?? 0) + 1);
     void connection.holdInputUntil(sleep(clock, QUIET.beforeMs + QUIET.afterMs));
     clock.after(RELEASE_MS, () => this.#parts.releasePolls(connection));
     return sleep(clock, QUIET.beforeMs);

@@ -6,7 +6,7 @@
  */
 import { BucketError } from '../../../bucket/mod.ts';
 import type { TieredFile } from '../../../protocol/bodies/mod.ts';
-import { endOfTurn } from '../../../runtime/mod.ts';
+import { BoundedMap, endOfTurn } from '../../../runtime/mod.ts';
 import { StoreError } from '../../../store/mod.ts';
 import { type Key, NO_KEY } from '../../security/keys/key.ts';
 import type { KeyFile } from '../../security/keys/key-file.ts';
@@ -58,8 +58,10 @@ export interface FoundRuns {
 export class History {
   readonly #parts: HistoryParts;
   /** The least recently used entry comes first. */
-  readonly #cache = new Map<string, { readonly bytes: number; readonly read: Promise<Buffer> }>();
-  #cachedBytes = 0;
+  readonly #cache = new BoundedMap<
+    string,
+    { readonly bytes: number; readonly read: Promise<Buffer> }
+  >(CACHED_BYTES_MAX, { costOf: ({ bytes }) => bytes });
 
   constructor(parts: HistoryParts) {
     this.#parts = parts;
@@ -196,17 +198,13 @@ export class History {
     const skipped = position % PAGE_BYTES;
     const bytes = Math.ceil((skipped + length) / PAGE_BYTES) * PAGE_BYTES;
     const name = `${file.folder} ${position - skipped} ${bytes}`;
-    const read = this.#forget(name) ?? this.read(file, { position: position - skipped, bytes });
-    this.#cache.set(name, { bytes, read });
-    this.#cachedBytes += bytes;
-    for (const oldest of this.#cache.keys()) {
-      if (this.#cachedBytes <= CACHED_BYTES_MAX) break;
-      void this.#forget(oldest);
-    }
+    const read =
+      this.#cache.get(name)?.read ?? this.read(file, { position: position - skipped, bytes });
+    this.#cache.renew(name, { bytes, read });
     try {
       return (await read).subarray(skipped, skipped + length);
     } catch (error) {
-      void this.#forget(name);
+      this.#cache.delete(name);
       throw error;
     }
   }
@@ -214,13 +212,6 @@ export class History {
   #packPartsOf(file: TieredFile): PackParts {
     const { bucket, keys, runtime } = this.#parts;
     return { bucket, key: keyOf(keys, file), runtime };
-  }
-
-  #forget(name: string): Promise<Buffer> | undefined {
-    const cached = this.#cache.get(name);
-    this.#cache.delete(name);
-    this.#cachedBytes -= cached?.bytes ?? 0;
-    return cached?.read;
   }
 }
 

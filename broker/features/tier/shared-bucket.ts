@@ -1,6 +1,7 @@
 /** The one bucket that uploads and readers share. It counts its requests. */
+
 import type { Bucket } from '../../../bucket/mod.ts';
-import { Turns } from './turns.ts';
+import { Semaphore } from '../../../runtime/mod.ts';
 
 /** Maximum number of running requests. Each reader or searched file has at most one more waiting. */
 const REQUESTS_MAX = 64;
@@ -12,7 +13,7 @@ export class SharedBucket implements Omit<Bucket, 'find'> {
   readonly bytes = { read: 0, write: 0 };
   readonly #open: () => Promise<Bucket>;
   #bucket: Promise<Bucket> | undefined;
-  readonly #turns = new Turns(REQUESTS_MAX);
+  readonly #turns = new Semaphore(REQUESTS_MAX);
 
   constructor(open: () => Promise<Bucket>) {
     this.#open = open;

@@ -7,7 +7,7 @@
  */
 import type { TieredFile } from '../../../protocol/bodies/mod.ts';
 import { Failure } from '../../../protocol/mod.ts';
-import { type Clock, freeMemoryOf, sleep } from '../../../runtime/mod.ts';
+import { BoundedMap, type Clock, freeMemoryOf, Semaphore, sleep } from '../../../runtime/mod.ts';
 import {
   type ConsumeQueue,
   skipRecords,
@@ -17,7 +17,6 @@ import {
 import { queueKey, type Run, topicKey } from './directory.ts';
 import type { History, Wanted } from './history.ts';
 import { TieredTimes } from './tiered-times.ts';
-import { Turns } from './turns.ts';
 
 const FIRST_PART_BYTES = 256 * 1024;
 const PART_BYTES_MAX = 4 * 1024 * 1024;
@@ -86,18 +85,21 @@ export class TieredReads {
   readonly counts = { hits: 0, misses: 0 };
   readonly #parts: TieredReadsParts;
   /** The least recently used comes first. */
-  readonly #cache = new Map<Part, QueueState>();
-  #cachedBytes = 0;
+  readonly #cache: BoundedMap<Part, QueueState>;
   /** The queues that have a cached part, or are loading one. They get equal shares of the cache. */
   readonly #readers = new Set<QueueState>();
   readonly #times: TieredTimes;
-  readonly #turns: Turns;
+  readonly #turns: Semaphore;
   #searches = 0;
   #lastId = 0;
 
   constructor(parts: TieredReadsParts) {
     this.#parts = parts;
-    this.#turns = new Turns(parts.cacheBytes);
+    this.#turns = new Semaphore(parts.cacheBytes);
+    this.#cache = new BoundedMap(parts.cacheBytes, {
+      costOf: (_owner, part) => bytesOf(part),
+      onDrop: (owner, part) => this.#drop(owner, part),
+    });
     this.#times = new TieredTimes(parts.clock, parts.onFailure);
   }
 
@@ -150,8 +152,7 @@ export class TieredReads {
     const part = findPart(state, offset);
     if (part === undefined) return void this.#loadIfMissing(state, offset);
     this.counts.hits++;
-    this.#cache.delete(part);
-    this.#cache.set(part, state);
+    this.#cache.renew(part, state);
     if (goesOn && offset > part.from) this.#readAhead(state, part);
     const fromMs = this.#parts.cutoffMs(state.keptMs);
     return { records: skipIn(part, offset, fromMs).rest, end: part.end };
@@ -259,17 +260,14 @@ export class TieredReads {
   }
 
   #keep(state: QueueState, part: Part): void {
-    for (const [oldest, owner] of this.#cache) {
-      if (this.#cachedBytes + bytesOf(part) <= this.#parts.cacheBytes) break;
-      this.#cache.delete(oldest);
-      this.#cachedBytes -= bytesOf(oldest);
-      owner.parts.delete(oldest);
-      freeMemoryOf(oldest.records);
-      this.#dropIfIdle(owner);
-    }
     this.#cache.set(part, state);
-    this.#cachedBytes += bytesOf(part);
     state.parts.add(part);
+  }
+
+  #drop(owner: QueueState, part: Part): void {
+    owner.parts.delete(part);
+    freeMemoryOf(part.records);
+    this.#dropIfIdle(owner);
   }
 
   #dropIfIdle(state: QueueState): void {

@@ -6,7 +6,7 @@
  * wait. Searches are dropped beyond `WAITING_MAX`, and shortly after a failure. Their callers must ask
  * again.
  */
-import type { Clock } from '../../../runtime/mod.ts';
+import { BoundedMap, type Clock } from '../../../runtime/mod.ts';
 
 const RUNNING_MAX = 4;
 const WAITING_MAX = 128;
@@ -27,7 +27,7 @@ export class TieredTimes {
   readonly #clock: Clock;
   readonly #onFailure: (error: unknown) => void;
   /** The least recently used comes first. */
-  readonly #known = new Map<string, number | undefined>();
+  readonly #known = new BoundedMap<string, number | undefined>(KNOWN_MAX);
   readonly #searches = new Map<string, Search>();
   readonly #waiting: Search[] = [];
   #pausedUntilMs = 0;
@@ -60,8 +60,6 @@ export class TieredTimes {
     for (let search = this.#waiting.pop(); search !== undefined; search = this.#waiting.pop()) {
       try {
         this.#known.set(search.name, await search.find());
-        const [oldest = ''] = this.#known.keys();
-        if (this.#known.size > KNOWN_MAX) this.#known.delete(oldest);
       } catch (error) {
         this.#onFailure(error);
         this.#pausedUntilMs = this.#clock.monotonicMs() + PAUSE_MS;

@@ -17,7 +17,7 @@ import type {
   TopicConfigTable,
 } from '../../../protocol/bodies/mod.ts';
 import { brokerRequests, halvesOf, isSystemGroup, isSystemTopic } from '../../../protocol/mod.ts';
-import { type Log, type Slices, visitInSlices } from '../../../runtime/mod.ts';
+import { backOffMs, type Log, type Slices, visitInSlices } from '../../../runtime/mod.ts';
 import type { ReplicaStore } from '../../../store/mod.ts';
 import type { PolledTables } from '../../storing/journal/tables.ts';
 import { isShared } from '../log-comparison.ts';
@@ -27,8 +27,7 @@ import { type PolledMaster, requireFollowed, runFor } from './master-tables.ts';
 const ENTRIES_PER_SLICE = 256;
 /** Maximum number of topic deletions to verify per list. Each check costs two requests. */
 const PROOFS_PER_LIST = 256;
-const RETRY_MS = 2000;
-const RETRY_MS_MAX = 600_000;
+const RETRY = { firstMs: 2000, maxMs: 600_000 };
 
 export interface CopyParts extends Pick<PolledMaster, 'client' | 'clock'> {
   readonly log: Log;
@@ -142,7 +141,7 @@ export class CopiedTables {
       const isDeleted = await this.#isDeleted(master, topic);
       requireFollowed(master);
       if (isDeleted) this.#removeTopic(topic, from);
-      else missing.retryMs = nowMs + Math.min(RETRY_MS_MAX, RETRY_MS * 2 ** missing.doubts++);
+      else missing.retryMs = nowMs + backOffMs(RETRY, missing.doubts++);
       // Warn only at the second failed check: at the first, the master may still be deleting.
       if (isDeleted || missing.doubts !== 2) continue;
       log.warn('Keeps a topic that the master lacks but may not have deleted', { topic });

@@ -9,6 +9,7 @@
 import {
   type Address,
   AssertionError,
+  backOffMs,
   type Clock,
   formatAddress,
   type Log,
@@ -112,8 +113,8 @@ export class NameServerLink {
     this.#pending = 'all';
     this.#failures++;
     if (this.#isStopped) return;
-    const longestMs = error instanceof NetworkError ? RECONNECT_MS_MAX : RETRY_MS_MAX;
-    const boundMs = Math.min(longestMs, RETRY_MS_MIN * 2 ** Math.min(this.#failures, 10));
+    const maxMs = error instanceof NetworkError ? RECONNECT_MS_MAX : RETRY_MS_MAX;
+    const boundMs = backOffMs({ firstMs: RETRY_MS_MIN, maxMs }, this.#failures);
     // The delay is random, so that brokers that lost the name server together do not retry together.
     const delayMs = boundMs / 2 + random.below(boundMs / 2);
     if (this.#failures === 1) {

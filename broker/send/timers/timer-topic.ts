@@ -9,7 +9,7 @@ import {
   type PropertyLookup,
   TIMER_TOPIC,
 } from '../../../protocol/mod.ts';
-import type { Clock } from '../../../runtime/mod.ts';
+import { BoundedMap, type Clock } from '../../../runtime/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
 import {
   type Destination,
@@ -149,7 +149,7 @@ class SlotShares {
     this.#countLast();
     const owner = isShared ? this.#tenants.findOwner(topic) : undefined;
     if (owner === undefined) return outMs;
-    const counts = this.#counts.get(owner.name) ?? new Map<number, number>();
+    const counts = this.#counts.get(owner.name) ?? new BoundedMap<number, number>(SLOTS_MAX);
     if (counts.size === 0) this.#counts.set(owner.name, counts);
     const countMax = (tenantTimersPerSecond * timerPrecisionMs) / 1000;
     let slotMs = outMs;
@@ -165,6 +165,5 @@ class SlotShares {
     this.#lastCounts = undefined;
     if (counts === undefined || this.#queueEnd() <= this.#lastEnd) return;
     counts.set(this.#lastSlotMs, (counts.get(this.#lastSlotMs) ?? 0) + 1);
-    if (counts.size > SLOTS_MAX) counts.delete(counts.keys().next().value as number);
   }
 }

@@ -1,6 +1,6 @@
 /** One lost tail: its log files, and the part before them that had left the disk. */
 import type { TailSummary, TieredFile } from '../../../../protocol/bodies/mod.ts';
-import { sleep } from '../../../../runtime/mod.ts';
+import { backOffMs, sleep } from '../../../../runtime/mod.ts';
 import type { TailRange } from '../../../../store/mod.ts';
 import type { Replication } from '../../../replication/replication.ts';
 import type { TierCatalog } from '../../tier/catalog.ts';
@@ -9,7 +9,7 @@ import { EarlierPart, type LostPage } from './earlier-part.ts';
 import { type EarlierSource, findInStore, findSaved, saveSource } from './earlier-source.ts';
 import { TailSurvey } from './tail-survey.ts';
 
-const COUNT_PAUSE_MS = { min: 500, max: 60_000 };
+const COUNT_PAUSES = { firstMs: 500, maxMs: 60_000 };
 
 export interface TierAccess {
   readonly catalog: Pick<TierCatalog, 'files' | 'find'>;
@@ -138,10 +138,9 @@ export class Tail {
 
   async #count(earlier: EarlierPart): Promise<void> {
     const { clock } = this.#parts.replication.runtime;
-    let pauseMs = COUNT_PAUSE_MS.min;
+    let repeats = 0;
     while (this.#isWanted() && !(await earlier.count(this.#isWanted))) {
-      await sleep(clock, pauseMs);
-      pauseMs = Math.min(2 * pauseMs, COUNT_PAUSE_MS.max);
+      await sleep(clock, backOffMs(COUNT_PAUSES, repeats++));
     }
   }
 }

@@ -6,9 +6,8 @@
  */
 import type { TieredFile } from '../../../../protocol/bodies/mod.ts';
 import { Failure } from '../../../../protocol/mod.ts';
-import { type Clock, sleep } from '../../../../runtime/mod.ts';
+import { BoundedMap, type Clock, Semaphore, sleep } from '../../../../runtime/mod.ts';
 import type { LightQueue, LogStore } from '../../../../store/mod.ts';
-import { Turns } from '../turns.ts';
 import type { LightHistory, LightPart, LightPast, Mark } from './light-history.ts';
 
 const LOADS_MAX = 32;
@@ -47,13 +46,13 @@ interface QueueState extends Omit<LightPast, 'files'> {
 export class LightReads {
   readonly counts = { hits: 0, misses: 0 };
   readonly #parts: LightReadsParts;
-  readonly #turns = new Turns(LOADS_MAX);
+  readonly #turns = new Semaphore(LOADS_MAX);
   /** The least recently used comes first. */
-  readonly #states = new Map<string, QueueState>();
-  #cachedBytes = 0;
+  readonly #states: BoundedMap<string, QueueState>;
 
   constructor(parts: LightReadsParts) {
     this.#parts = parts;
+    this.#states = new BoundedMap(parts.cacheBytes, { costOf: ({ bytes }) => bytes });
   }
 
   /** Finds an offset below the queue's `minOffset`. Returns undefined while the messages are loading. */
@@ -89,13 +88,13 @@ export class LightReads {
   #stateOf(queue: LightQueue): QueueState {
     const { lastStoreMs, minOffset: end, name } = queue;
     const logStart = this.#parts.store.minOffset;
-    const former = this.#forget(name);
+    const former = this.#states.get(name);
     const empty = { known: { from: end, marks: [] }, parts: [], bytes: OVERHEAD_BYTES };
     const isValid = former?.logStart === logStart && former.end === end;
     const state = isValid
       ? former
       : { ...empty, name, end, logStart, lastStoreMs, loads: new Map() };
-    this.#keep(state);
+    this.#states.renew(name, state);
     return state;
   }
 
@@ -141,27 +140,13 @@ export class LightReads {
     const known =
       from < state.known.from ? { from, marks: await history.findMarks(past, from) } : state.known;
     const part = await history.readPart(past, known.marks, from);
-    const present = this.#forget(state.name) ?? state;
+    const present = this.#states.get(state.name) ?? state;
+    // The size of a state may change only outside of the cache.
+    this.#states.delete(state.name);
     state.known = known;
     state.parts = [part, ...state.parts].slice(0, PARTS_A_QUEUE);
     state.bytes = bytesOf(state);
-    this.#keep(present);
-  }
-
-  #keep(state: QueueState): void {
-    for (const oldest of this.#states.keys()) {
-      if (this.#cachedBytes + state.bytes <= this.#parts.cacheBytes) break;
-      this.#forget(oldest);
-    }
-    this.#states.set(state.name, state);
-    this.#cachedBytes += state.bytes;
-  }
-
-  #forget(name: string): QueueState | undefined {
-    const state = this.#states.get(name);
-    this.#states.delete(name);
-    this.#cachedBytes -= state?.bytes ?? 0;
-    return state;
+    this.#states.set(state.name, present);
   }
 }
 

@@ -80,9 +80,7 @@ function proxyOf(cluster: RocketMQCluster): Child[] {
 }
 
 /** Whether the set has replicas and no DLedger. A group of one broker works without controllers. */
-export function needsControllers(
-  set: Partial<Pick<BrokerSetSpec, 'election' | 'replicas'>>,
-): boolean {
+function needsControllers(set: Partial<Pick<BrokerSetSpec, 'election' | 'replicas'>>): boolean {
   return (set.replicas ?? 1) > 1 && !isDledger(set);
 }
 

@@ -120,7 +120,8 @@ function commonOf(survey: Survey, broker: unknown, objects: readonly unknown[]):
 }
 
 function addBrokers(survey: Survey, broker: unknown, common: Settings, host: Host): void {
-  const [subject, name] = [subjectOf(broker), textAt(broker, 'metadata', 'name')];
+  const subject = subjectOf(broker);
+  const name = textAt(broker, 'metadata', 'name');
   if (!at(broker, 'metadata', 'name')) {
     throw new CommandError('Refused', 'Cannot use a Broker: it has no metadata.name');
   }

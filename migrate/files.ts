@@ -92,7 +92,8 @@ export function judgeNameServer(survey: Survey, source: Source): void {
     const pairs = [...source.settings].filter(([key]) => key in own || !(key in other));
     return { ...source, settings: new Map(pairs) };
   };
-  const [ofNames, ofController] = [nameServerSchema.options, controllerSchema.options];
+  const ofNames = nameServerSchema.options;
+  const ofController = controllerSchema.options;
   judgeSettings(survey, nameServerSchema, partOf(ofNames, ofController));
   judgeController(survey, partOf(ofController, ofNames));
 }

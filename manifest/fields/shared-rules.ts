@@ -35,7 +35,8 @@ export function unchanged(field: string): string {
 
 /** Like `unchanged`, for a field that defaults to the object's name. The rule needs `at: 'root'`. */
 export function unchangedName(field: string): string {
-  const [now, before] = [`self.spec.${field}`, `oldSelf.spec.${field}`];
+  const now = `self.spec.${field}`;
+  const before = `oldSelf.spec.${field}`;
   const name = 'self.metadata.name';
   return `has(${now}) ? (has(${before}) ? ${now} == ${before} : ${now} == ${name}) : (!has(${before}) || ${before} == ${name})`;
 }

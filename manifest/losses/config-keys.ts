@@ -73,7 +73,8 @@ export const LOSING_KEYS: Readonly<Record<string, Judge>> = {
 };
 
 export const judgeConfig: Judge = ({ before, now, specs }: Change) => {
-  const [was, is] = [losingKeysOf(before), losingKeysOf(now)];
+  const was = losingKeysOf(before);
+  const is = losingKeysOf(now);
   const messages = Object.entries(LOSING_KEYS).flatMap(([key, judge]) => {
     const [one, other] = [was[key], is[key]].map(asCompared);
     const message = one === other ? undefined : judge({ before: one, now: other, specs });

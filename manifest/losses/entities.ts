@@ -25,7 +25,8 @@ function judgeTime(field: keyof typeof TIMES): Judge {
   const timeOf = (spec: Values): unknown =>
     spec[field] ?? (spec as TopicSpec).attributes[TOPIC_ATTRIBUTE_FIELDS[field]];
   return ({ specs }) => {
-    const [before, now] = [timeOf(specs.before), timeOf(specs.now)];
+    const before = timeOf(specs.before);
+    const now = timeOf(specs.now);
     return before === now ? undefined : TIMES[field]({ before, now, specs });
   };
 }

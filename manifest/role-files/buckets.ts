@@ -18,7 +18,8 @@ type Use = (typeof USES)[BucketField];
 export function withBuckets(spec: BrokerSetSpec): BrokerSetSpec {
   const { pod, probes, restore } = spec;
   const volumes = BUCKET_FIELDS.flatMap((field) => {
-    const [use, s3] = [USES[field], spec[field]?.s3];
+    const use = USES[field];
+    const s3 = spec[field]?.s3;
     return s3 === undefined ? [] : [...secretVolumes(use, s3), ...tokenVolumes(use, s3)];
   });
   const mounts = volumes.map(({ name }) => ({ name, mountPath: folderOf(name), readOnly: true }));

@@ -266,7 +266,8 @@ export function backupFactsOf(state: ReadonlyMap<string, string>): BucketFacts {
     const timeMs = new Date(Number(state.get(key))).getTime();
     return Number.isNaN(timeMs) ? undefined : timeMs;
   };
-  const [timeMs, fromMs] = [timeOf('backupLastTimestamp'), timeOf('backupFromTimestamp')];
+  const timeMs = timeOf('backupLastTimestamp');
+  const fromMs = timeOf('backupFromTimestamp');
   const bytes = Number(state.get('backupLastBytes')) || 0;
   const backup = {
     isKnown: state.has('backupWindows'),

@@ -345,7 +345,8 @@ function reportUndoneScaling(
     return;
   }
   for (const child of childrenOf(manifest)) {
-    const [name, field] = [childName(child), scaleField(child.kind)];
+    const name = childName(child);
+    const field = scaleField(child.kind);
     const wanted = (child.manifest['spec'] as LiveComponent['spec'])[field];
     const found = children.find((one) => shownChild(one) === name)?.scale ?? wanted;
     if (!changed.includes(name) || wanted === undefined || found === wanted) continue;

@@ -271,7 +271,8 @@ function redundancyOf({ children }: Observed, { missing }: PhaseFacts): StatedCo
     children
       .flatMap((child) => (child[field] ?? []).map((one) => `${shownChild(child)}: ${one}`))
       .join('\n');
-  const [risks, doubts] = [listed('risks'), listed('doubts')];
+  const risks = listed('risks');
+  const doubts = listed('doubts');
   if (risks !== '') return { type, status: 'False', reason: 'AtRisk', message: risks };
   if (doubts !== '') return { type, status: 'Unknown', reason: 'Unknown', message: doubts };
   return { type, status: 'True', reason: 'Survives', message: 'no component reports a risk' };

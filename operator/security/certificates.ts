@@ -29,7 +29,8 @@ export function nextOffer(present: SecretContent | undefined, facts: IssuerFacts
   const { names, request, given, nowMs } = facts;
   const { data = {}, replacedFor } = present ?? {};
   const isAsked = request !== undefined && request !== replacedFor;
-  const [authority, server] = [pairIn(data, 'ca'), pairIn(data, 'tls')];
+  const authority = pairIn(data, 'ca');
+  const server = pairIn(data, 'tls');
   const keepsAuthority = given
     ? given.cert === authority.cert
     : !isAsked && isFresh(authority, [], nowMs);

@@ -49,6 +49,7 @@ async function findTls(
 async function findCredentials(context: Context, namespace: string, name: string | undefined) {
   if (name === undefined) return undefined;
   const user = await findSecret(context, { namespace, name });
-  const [accessKey, secretKey] = [user?.data['username']?.trim(), passwordsIn(user)?.password];
+  const accessKey = user?.data['username']?.trim();
+  const secretKey = passwordsIn(user)?.password;
   return accessKey && secretKey ? roleCredentials({ accessKey, secretKey }, 'operator') : undefined;
 }

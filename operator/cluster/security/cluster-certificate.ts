@@ -122,7 +122,8 @@ async function askCertManager(securing: Securing): Promise<Offer> {
   }
   const { issuedSecret: secretName } = securityNames(metadata);
   const names = Map.groupBy(namesOf(securing), (name) => (/^[\d.]+$/.test(name) ? 'ip' : 'dns'));
-  const [ipAddresses, dnsNames] = [names.get('ip'), names.get('dns')];
+  const ipAddresses = names.get('ip');
+  const dnsNames = names.get('dns');
   const certificate = {
     apiVersion,
     kind,

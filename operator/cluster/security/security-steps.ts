@@ -15,7 +15,9 @@ import { isUnsigned } from '../identities.ts';
 import { followsCluster, isLeavingSet } from '../leaving-sets.ts';
 import { withKeptProtection } from './kept-protection.ts';
 
-const [OPEN, MIDDLE, CLOSED] = [0, 1, 2];
+const OPEN = 0;
+const MIDDLE = 1;
+const CLOSED = 2;
 const TLS_MODES = ['Disabled', 'Permissive', 'Enforcing'] as const;
 
 export interface Steps {

@@ -88,7 +88,8 @@ export function entitiesOf(
 function isOlder(left: EntityObject, right: EntityObject): boolean {
   if (left.status?.tenant && !right.status?.userName) return true;
   if (right.status?.tenant && !left.status?.userName) return false;
-  const [one, other] = [left.metadata, right.metadata];
+  const one = left.metadata;
+  const other = right.metadata;
   if (one.creationTimestamp !== other.creationTimestamp) {
     return Date.parse(one.creationTimestamp) < Date.parse(other.creationTimestamp);
   }

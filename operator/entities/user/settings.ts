@@ -29,7 +29,8 @@ export function settingsOf(
 
 /** Describes each difference for a person, without a password. */
 export function differences(wanted: WholeUser, is: WholeUser): string[] {
-  const [wantedRules, rules] = [rulesOf(wanted), rulesOf(is)];
+  const wantedRules = rulesOf(wanted);
+  const rules = rulesOf(is);
   const changed = [...new Set([...wantedRules.keys(), ...rules.keys()])].filter(
     (resource) => wantedRules.get(resource) !== rules.get(resource),
   );

@@ -21,7 +21,8 @@ export function noteStandby(
   if (site === undefined) return {};
   const request = annotationOf(object, annotations.replacePassword.name);
   if (request === undefined) return { status: { wasStandby: true } };
-  const [hash, noted] = [hashText(request), object.status?.passwordRequest];
+  const hash = hashText(request);
+  const noted = object.status?.passwordRequest;
   const pendingSince = noted?.hash === hash ? noted.pendingSince : timeText(nowMs);
   const isCopying = !site.promotion && site.groups?.some(({ role }) => role === 'Standby') === true;
   const servedMs = isCopying ? Date.parse(site.checkedAt) : -Infinity;

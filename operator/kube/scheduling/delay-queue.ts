@@ -109,7 +109,8 @@ export class DelayQueue {
 
   #swap(one: number, other: number): void {
     const heap = this.#heap;
-    const [first, second] = [heap[one], heap[other]];
+    const first = heap[one];
+    const second = heap[other];
     if (first === undefined || second === undefined) return;
     heap[one] = second;
     heap[other] = first;

@@ -112,7 +112,8 @@ export function comesLater(spec: RestoringSet['spec'], others: readonly Restorin
 
 export function restoreRetries(groups: readonly Group[]): RetryRestore[] {
   return groups.flatMap((group) => {
-    const [pod, refusal] = [group.brokers[0]?.pod, findRefusal(group)];
+    const pod = group.brokers[0]?.pod;
+    const refusal = findRefusal(group);
     if (!group.file || !pod || !refusal || pod.isReady || pod.isDeleting) return [];
     const isAnswered = answers(group.file, refusal);
     return isAnswered ? [{ kind: 'RetryRestore', pod: pod.name, uid: pod.uid }] : [];

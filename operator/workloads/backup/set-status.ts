@@ -78,7 +78,8 @@ function backupOf(group: Group): GroupBackup | undefined {
 }
 
 function backedUpOf(group: Group, nowMs: number): StatedCondition<'BackedUp'> {
-  const [type, { name }] = ['BackedUp' as const, group];
+  const type = 'BackedUp' as const;
+  const { name } = group;
   const failed = factsOf(group).find(({ failure }) => failure !== undefined);
   if (failed !== undefined) {
     const message = `${failed.name}: ${failed.failure?.slice(0, FAILURE_CHARACTERS_MAX)}`;

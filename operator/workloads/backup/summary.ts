@@ -42,7 +42,8 @@ interface Component {
 export function summaryOf(each: readonly (BackupSummary | undefined)[]): BackupSummary {
   const lasts = each.flatMap((one) => one?.lastAt ?? []).toSorted();
   const froms = each.flatMap((one) => one?.restorableFrom ?? []).toSorted();
-  const [lastAt, restorableFrom] = [lasts[0], froms.at(-1)];
+  const lastAt = lasts[0];
+  const restorableFrom = froms.at(-1);
   if (lastAt === undefined || lasts.length < each.length) return {};
   const isShared = restorableFrom !== undefined && froms.length === each.length;
   return { lastAt, ...(isShared && restorableFrom <= lastAt && { restorableFrom }) };

@@ -221,7 +221,8 @@ async function tellOtherGroups(removed: string, { observed, context }: Acting): 
 async function copyMetadata(action: CopyMetadata, acting: Acting): Promise<void> {
   const { object, context, observed } = acting;
   const { from, to, exceptTopics, thenOpen } = action;
-  const [source, target] = [findAddress(from, observed), findAddress(to, observed)];
+  const source = findAddress(from, observed);
+  const target = findAddress(to, observed);
   if (source === undefined || target === undefined) return;
   if (!(await removeLeftovers(action, target, acting))) return;
   // Overwrite existing settings only if the target is a new group in the same set as the source.
@@ -263,7 +264,8 @@ async function copyReaders(
   acting: Acting,
 ): Promise<boolean> {
   const { context, observed } = acting;
-  const [source, target] = [findAddress(from, observed), findAddress(to, observed)];
+  const source = findAddress(from, observed);
+  const target = findAddress(to, observed);
   if (source === undefined || target === undefined) return false;
   const route = { from: source, to: target, isReturning: leftovers !== undefined };
   const answer = await context.access.copyReaders(route, context.signal);

@@ -20,7 +20,8 @@ export function inSyncMarks({ groups }: Observed): MarkInSync[] {
     .filter(({ replicas, foreign }) => replicas !== undefined && foreign === undefined)
     .flatMap(({ brokers }) => brokers)
     .flatMap((broker) => {
-      const [{ pod }, isInSync] = [broker, counts(broker)];
+      const { pod } = broker;
+      const isInSync = counts(broker);
       if (pod?.isDeleting !== false || isInSync === (pod.hasInSyncLabel === true)) return [];
       return [{ kind: 'MarkInSync', pod: pod.name, uid: pod.uid, isInSync } as const];
     });
@@ -68,7 +69,8 @@ export function latePods({ brokers, replicas }: ObservedGroup): string[] {
 }
 
 function findShortage(group: ObservedGroup, spec: BrokerSetSpec): Eviction | undefined {
-  const [{ brokers }, late] = [group, latePods(group)];
+  const { brokers } = group;
+  const late = latePods(group);
   const kept = keptInSync(spec);
   if (spec.replicas === 1 || spec.suspend || brokers.length - late.length > kept) return undefined;
   const message = `${kept} must stay in sync, and it waits for ${late.join(', ')}`;

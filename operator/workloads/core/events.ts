@@ -85,7 +85,8 @@ export function reportChanges(
   const say = (reason: EventReason, message: string): void =>
     report(context, object, { reason, action: 'Reconcile', message });
   for (const { type, isSaid, reason } of ROWS) {
-    const [was, is] = [find(before, type), find(after, type)];
+    const was = find(before, type);
+    const is = find(after, type);
     if (isSaid(was, is)) say(reason, is?.message ?? 'it goes on');
   }
   const roll = findRollChange(before ?? {}, after);

@@ -22,7 +22,8 @@ const STEP_SECONDS = 16 * 3600;
 const STEP_SHARE_MIN = 0.5;
 /** The size of a file system relative to its volume. A smaller one has not followed a step yet. */
 const FILE_SYSTEM = { min: 0.7, max: 1.25 };
-const [MIB, GIB] = [2 ** 20, 2 ** 30];
+const MIB = 2 ** 20;
+const GIB = 2 ** 30;
 
 type Facts = Pick<Observed, 'brokerSet' | 'isExpandable'>;
 

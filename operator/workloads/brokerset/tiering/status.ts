@@ -65,7 +65,8 @@ function placeOf(bucket = '', prefix = ''): string {
 }
 
 function conditionOf(group: ObservedGroup, nowMs: number): StatedCondition<'Tiered'> {
-  const [type, { name, facts, settings }] = ['Tiered' as const, group];
+  const type = 'Tiered' as const;
+  const { name, facts, settings } = group;
   if (facts?.tier === undefined) {
     const message = `no master of ${name} is known to run with tiered storage`;
     return { type, status: 'Unknown', reason: 'Unknown', message };

@@ -149,3 +149,8 @@ test('the dependencies of the workspace are exactly the libraries that shipped c
   // What is installed beside the bundle is loaded by `require`, because it may be missing.
   expect(new Set(imported)).toEqual(new Set(bundled));
 });
+
+test('each library is installed at the root, where the sources find it', () => {
+  const lock = readFileSync(join(root, 'package-lock.json'), 'utf8');
+  expect(lock.match(/"[\w/]*libraries\/node_modules\/[^"]+"/g)).toBeNull();
+});

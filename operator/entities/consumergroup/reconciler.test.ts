@@ -1,6 +1,6 @@
 import { beforeEach, expect, test } from 'vitest';
 import { EntityWorld } from '../../../test/fakes/entity-world.ts';
-import { resources } from '../../kube/mod.ts';
+import { type KubeObject, resources } from '../../kube/mod.ts';
 import { consumerGroupReconciler } from './reconciler.ts';
 
 const reconciler = consumerGroupReconciler();
@@ -80,5 +80,18 @@ test('a wrong expression shows in the status, and does not end the running canar
   expect(stall()).toMatchObject({
     reason: 'InvalidSpec',
     message: expect.stringContaining('spec.canary.messages is not valid'),
+  });
+});
+
+test('the status keeps the name of the group while the spec is invalid', async () => {
+  world.put('ConsumerGroup', { name: 'billing' }, { groupName: 'Billing_V2' });
+  await settle();
+  const live = world.kube.find<KubeObject & { spec: object }>(resources.consumerGroups, 'billing');
+  const edited = { ...live, spec: { ...live?.spec, retry: { maxTimes: -1 } } };
+  world.kube.put(edited as KubeObject);
+  await settle();
+  expect(world.condition('consumerGroups', 'billing', 'Ready')).toMatchObject({ status: 'False' });
+  expect(world.kube.find(resources.consumerGroups, 'billing')?.status).toMatchObject({
+    groupName: 'Billing_V2',
   });
 });

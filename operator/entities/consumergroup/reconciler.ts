@@ -9,6 +9,7 @@ import { assert } from '../../../runtime/mod.ts';
 import type { GroupSettings } from '../../admin/mod.ts';
 import { type Reconciler, resources, type Stall } from '../../kube/mod.ts';
 import { act } from '../core/act.ts';
+import { nameForClients } from '../core/duplicates.ts';
 import { type EntityKind, isClaimedAfter, type LiveEntity } from '../core/kind.ts';
 import type { Wanted } from '../core/observe.ts';
 import { planEntity } from '../core/plan.ts';
@@ -49,7 +50,7 @@ async function sync(
   pass: EntityPass<ConsumerGroup, GroupSettings>,
 ): Promise<Synced<GroupSettings>> {
   const { object, manifest: group, seen, context } = pass;
-  const name = group ? consumerGroupName(group) : object.metadata.name;
+  const name = nameForClients(object);
   const plan = planEntity(seen.observed, {
     settingsFor: ({ found }) => {
       assert(group !== undefined, 'a valid spec, to compare a broker with');

@@ -5,6 +5,7 @@ import type { TopicSettings } from '../../admin/mod.ts';
 import { type Reconciler, resources } from '../../kube/mod.ts';
 import { act } from '../core/act.ts';
 import type { ClusterView, GroupPlace } from '../core/cluster-view.ts';
+import { nameForClients } from '../core/duplicates.ts';
 import { NO_GRANTS, withGrants } from '../core/grants.ts';
 import { type EntityKind, isClaimed } from '../core/kind.ts';
 import type { Wanted } from '../core/observe.ts';
@@ -56,7 +57,7 @@ async function sync(
   pass: EntityPass<Topic, TopicSettings, LiveTopic>,
 ): Promise<Synced<TopicSettings>> {
   const { object, manifest: topic, context } = pass;
-  const name = topic ? topicName(topic) : object.metadata.name;
+  const name = nameForClients(object);
   const seen = await withUnread(object, name, pass.seen, context);
   const removals = topic
     ? await observeRemovals(object, topic, seen, context)

@@ -1,7 +1,7 @@
 /**
  * Declares commands as rows of a table, and registers them with the argument parser. A row has the
  * typed arguments and options of a command, and says whether it needs confirmation and whether it
- * has `--watch`. The code of a command is loaded only when it runs.
+ * has `--watch`.
  */
 import { type Command, Option } from 'commander';
 import { DEFAULT_STATE } from '../../command/mod.ts';

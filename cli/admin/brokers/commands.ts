@@ -1,12 +1,14 @@
 /** The commands for clusters and brokers. */
 import { assignment } from '../arguments.ts';
 import { argumentOf, type CommandTable, command, FROM_OPERATION, word } from '../command-table.ts';
+import { changeConfig, showConfig } from './settings.ts';
+import { listCluster, showBrokers } from './status.ts';
 
 export const clusterCommands: CommandTable = {
   list: command({
     doc: 'show every broker and its state',
     isWatched: true,
-    run: async (it) => (await import('./status.ts')).listCluster(it),
+    run: listCluster,
   }),
 };
 
@@ -18,7 +20,7 @@ export const brokerCommands: CommandTable = {
       cluster: word('-c, --cluster <cluster>', 'of the brokers of this cluster'),
     },
     isWatched: true,
-    run: async (it, options) => (await import('./status.ts')).showBrokers(it, options),
+    run: showBrokers,
   }),
   'hand-over': FROM_OPERATION,
   'force-election': FROM_OPERATION,
@@ -37,8 +39,7 @@ export const brokerCommands: CommandTable = {
           ),
           cluster: word('-c, --cluster <cluster>', 'of the brokers of this cluster'),
         },
-        run: async (it, { settings, ...options }) =>
-          (await import('./settings.ts')).showConfig(it, settings, options),
+        run: (it, { settings, ...options }) => showConfig(it, settings, options),
       }),
       set: command({
         doc: 'change settings of running brokers: all of them or none',
@@ -53,8 +54,7 @@ export const brokerCommands: CommandTable = {
           broker: word('-b, --broker <broker>', 'of this one, by name or host:port'),
           cluster: word('-c, --cluster <cluster>', 'of all brokers of this cluster'),
         },
-        run: async (it, { changes, ...options }) =>
-          (await import('./settings.ts')).changeConfig(it, changes, options),
+        run: (it, { changes, ...options }) => changeConfig(it, changes, options),
       }),
     },
   },

@@ -9,6 +9,8 @@ import {
   option,
   word,
 } from '../command-table.ts';
+import { countDeadLetters, listDeadLetters, viewDeadLetter } from './list.ts';
+import { sendDeadLetters } from './resend.ts';
 
 const COUNT_MAX = 10_000;
 
@@ -18,7 +20,7 @@ export const deadLetterCommands: CommandTable = {
   count: command({
     doc: 'show which groups have dead letters, how many and since when',
     isWatched: true,
-    run: async (it) => (await import('./list.ts')).countDeadLetters(it),
+    run: countDeadLetters,
   }),
   list: command({
     doc: 'show the newest dead letters of a group, with why and when, and whether they were sent again',
@@ -26,8 +28,7 @@ export const deadLetterCommands: CommandTable = {
     options: {
       count: option('--count <count>', 'so many, 20 when left out', wholeNumber(1, COUNT_MAX)),
     },
-    run: async (it, { group: name, ...options }) =>
-      (await import('./list.ts')).listDeadLetters(it, name, options),
+    run: (it, { group: name, ...options }) => listDeadLetters(it, name, options),
   }),
   view: command({
     doc: 'show one dead letter with its properties and body',
@@ -38,7 +39,7 @@ export const deadLetterCommands: CommandTable = {
         'save its body in this new file, byte for byte; - for standard output',
       ),
     },
-    run: async (it, given) => (await import('./list.ts')).viewDeadLetter(it, given),
+    run: viewDeadLetter,
   }),
   send: command({
     doc: 'send dead letters again to their topics, each once: after an interruption the same command goes on',
@@ -54,9 +55,7 @@ export const deadLetterCommands: CommandTable = {
       ),
     },
     asks: true,
-    run: async (it, { group: name, ...selection }, consent) => {
-      const { sendDeadLetters } = await import('./resend.ts');
-      await sendDeadLetters(it, name, selection, consent);
-    },
+    run: (it, { group: name, ...selection }, consent) =>
+      sendDeadLetters(it, name, selection, consent),
   }),
 };

@@ -1,6 +1,7 @@
 /** The commands for delayed messages. */
 import { wholeNumber } from '../arguments.ts';
 import { type CommandTable, command, option, word } from '../command-table.ts';
+import { countDelayed, listDelayed } from './delayed-messages.ts';
 
 const COUNT_MAX = 10_000;
 
@@ -10,11 +11,11 @@ export const delayedCommands: CommandTable = {
   count: command({
     doc: 'show how many wait on each broker, and when the first is due',
     isWatched: true,
-    run: async (it) => (await import('./delayed-messages.ts')).countDelayed(it),
+    run: countDelayed,
   }),
   list: command({
     doc: 'show those that are due first',
     options: { topic: word('-t, --topic <topic>', 'those for this topic'), count },
-    run: async (it, options) => (await import('./delayed-messages.ts')).listDelayed(it, options),
+    run: listDelayed,
   }),
 };

@@ -7,6 +7,11 @@ import {
   flag,
   word,
 } from '../command-table.ts';
+import { showCanary } from './canary.ts';
+import { describeGroup } from './description.ts';
+import { showMembers } from './members.ts';
+import { listGroups, showProgress } from './progress.ts';
+import { showRetries } from './retries.ts';
 
 const group = argument('<group>', 'its name');
 const cluster = word(
@@ -21,8 +26,7 @@ const canaryCommands: CommandTable = {
     arguments: { group },
     options: { cluster },
     isWatched: true,
-    run: async (it, { group: name, ...options }) =>
-      (await import('./canary.ts')).showCanary(it, name, options),
+    run: (it, { group: name, ...options }) => showCanary(it, name, options),
   }),
 };
 
@@ -30,38 +34,34 @@ export const groupCommands: CommandTable = {
   list: command({
     doc: 'show the groups and how far behind they are',
     isWatched: true,
-    run: async (it) => (await import('./progress.ts')).listGroups(it),
+    run: listGroups,
   }),
   progress: command({
     doc: 'show how far a group is in every queue',
     arguments: { group },
     options: { topic: word('-t, --topic <topic>', 'in this topic alone') },
     isWatched: true,
-    run: async (it, { group: name, ...options }) =>
-      (await import('./progress.ts')).showProgress(it, name, options),
+    run: (it, { group: name, ...options }) => showProgress(it, name, options),
   }),
   describe: command({
     doc: 'show who is in a group, what it consumes, how far it is, and why it is behind',
     arguments: { group },
     options: { cluster },
     isWatched: true,
-    run: async (it, { group: name, ...options }) =>
-      (await import('./description.ts')).describeGroup(it, name, options),
+    run: (it, { group: name, ...options }) => describeGroup(it, name, options),
   }),
   members: command({
     doc: 'show who consumes which queues, how far behind they are, and whether a member hangs',
     arguments: { group },
     options: { cluster, stacks: flag('--stacks', 'what its threads do now, from members in Java') },
     isWatched: true,
-    run: async (it, { group: name, ...options }) =>
-      (await import('./members.ts')).showMembers(it, name, options),
+    run: (it, { group: name, ...options }) => showMembers(it, name, options),
   }),
   retries: command({
     doc: 'show how often and when a group gets a message again that it failed to consume',
     arguments: { group },
     options: { cluster },
-    run: async (it, { group: name, ...options }) =>
-      (await import('./retries.ts')).showRetries(it, name, options),
+    run: (it, { group: name, ...options }) => showRetries(it, name, options),
   }),
   canary: {
     doc: 'try a new version of the consumers on a part of the messages',

@@ -1,6 +1,7 @@
 /** The commands for lite topics. */
 import { wholeNumber } from '../arguments.ts';
 import { argument, type CommandTable, command, option, word } from '../command-table.ts';
+import { showClient, showLag, showLiteTopic, showParent } from './lite-topics.ts';
 
 const parent = argument('<topic>', 'the parent topic');
 const group = argument('<group>', 'a group that consumes lite topics');
@@ -10,14 +11,13 @@ export const liteCommands: CommandTable = {
     doc: 'show how many lite topics a topic has, and its groups',
     arguments: { parent },
     isWatched: true,
-    run: async (it, given) => (await import('./lite-topics.ts')).showParent(it, given.parent),
+    run: (it, given) => showParent(it, given.parent),
   }),
   topic: command({
     doc: 'show where a lite topic is, its offsets and its subscribers',
     arguments: { parent, liteTopic: argument('<lite-topic>', 'its name') },
     isWatched: true,
-    run: async (it, given) =>
-      (await import('./lite-topics.ts')).showLiteTopic(it, given.parent, given.liteTopic),
+    run: (it, given) => showLiteTopic(it, given.parent, given.liteTopic),
   }),
   client: command({
     doc: 'show the lite topics to which a member has subscribed',
@@ -29,8 +29,7 @@ export const liteCommands: CommandTable = {
         wholeNumber(1, 10_000),
       ),
     },
-    run: async (it, { group: name, ...options }) =>
-      (await import('./lite-topics.ts')).showClient(it, name, options),
+    run: (it, { group: name, ...options }) => showClient(it, name, options),
   }),
   lag: command({
     doc: 'show the lite topics in which a group has the most unread messages, and the oldest',
@@ -44,7 +43,6 @@ export const liteCommands: CommandTable = {
       ),
     },
     isWatched: true,
-    run: async (it, { group: name, ...options }) =>
-      (await import('./lite-topics.ts')).showLag(it, name, options),
+    run: (it, { group: name, ...options }) => showLag(it, name, options),
   }),
 };

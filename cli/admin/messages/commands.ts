@@ -18,6 +18,14 @@ import {
   option,
   word,
 } from '../command-table.ts';
+import { readBody } from './body-input.ts';
+import { consume } from './consume.ts';
+import { listMessages } from './list.ts';
+import { redeliverMessage } from './redeliver.ts';
+import { queryMessages, viewMessage } from './search.ts';
+import { send } from './send.ts';
+import { traceMessage } from './trace.ts';
+import { trackMessage } from './track.ts';
 
 const PRIORITY_MAX = 1023;
 const COUNT_MAX = 100_000_000;
@@ -52,7 +60,6 @@ export const sendCommand = command({
     count: option('--count <count>', 'send it so many times', wholeNumber(1, COUNT_MAX)),
   },
   run: async (it, options) => {
-    const { readBody } = await import('./body-input.ts');
     const isTyped = options.body === undefined && options.file === undefined;
     if (isTyped && process.stdin.isTTY) it.note('Type the message, then Ctrl-D');
     const message = {
@@ -67,7 +74,6 @@ export const sendCommand = command({
       delayMs: options.delay,
       deliverAt: options.at,
     };
-    const { send } = await import('./send.ts');
     await send(it, { message, count: options.count ?? 1, queue: options.queue });
   },
 });
@@ -89,8 +95,7 @@ export const consumeCommand = command({
     count: option('--count <count>', 'end after so many messages', wholeNumber(1, COUNT_MAX)),
     timeout: option('--timeout <seconds>', 'end when none has come for so long', secondsMs),
   },
-  run: async (it, options) =>
-    (await import('./consume.ts')).consume(it, { ...options, timeoutMs: options.timeout }),
+  run: (it, options) => consume(it, { ...options, timeoutMs: options.timeout }),
 });
 
 const id = argument('<id>', 'the id from its producer, or from its broker');
@@ -107,8 +112,7 @@ export const messageCommands: CommandTable = {
         'save its body in this new file, byte for byte; - for standard output',
       ),
     },
-    run: async (it, { id: name, ...options }) =>
-      (await import('./search.ts')).viewMessage(it, name, options),
+    run: (it, { id: name, ...options }) => viewMessage(it, name, options),
   }),
   query: command({
     doc: 'find messages by a key or a tag, the newest first',
@@ -124,7 +128,7 @@ export const messageCommands: CommandTable = {
       from: option('--from <time>', 'stored at this time or later', timeArgument),
       to: option('--to <time>', 'stored before', timeArgument),
     },
-    run: async (it, options) => (await import('./search.ts')).queryMessages(it, options),
+    run: queryMessages,
   }),
   list: command({
     doc: 'show the newest messages of a topic, or those from a time or an offset on',
@@ -147,14 +151,13 @@ export const messageCommands: CommandTable = {
       },
       count: option('--count <count>', 'so many, 20 when left out', wholeNumber(1, LIST_MAX)),
     },
-    run: async (it, options) => (await import('./list.ts')).listMessages(it, options),
+    run: listMessages,
   }),
   track: command({
     doc: 'show what has become of a message in each group: consumed, failed or not reached yet',
     arguments: { id },
     options: { topic },
-    run: async (it, { id: name, ...options }) =>
-      (await import('./track.ts')).trackMessage(it, name, options),
+    run: (it, { id: name, ...options }) => trackMessage(it, name, options),
   }),
   redeliver: command({
     doc: 'hand a message to one member of a group now, and show what its handler says',
@@ -164,8 +167,7 @@ export const messageCommands: CommandTable = {
       member: word('--member <client-id>', 'this member; the first when left out'),
       topic,
     },
-    run: async (it, { id: name, ...options }) =>
-      (await import('./redeliver.ts')).redeliverMessage(it, name, options),
+    run: (it, { id: name, ...options }) => redeliverMessage(it, name, options),
   }),
   trace: command({
     doc: 'show the way of a message through producer and consumers, where they write traces',
@@ -176,7 +178,6 @@ export const messageCommands: CommandTable = {
         'where clients write traces; RMQ_SYS_TRACE_TOPIC when left out',
       ),
     },
-    run: async (it, { id: name, ...options }) =>
-      (await import('./trace.ts')).traceMessage(it, name, options),
+    run: (it, { id: name, ...options }) => traceMessage(it, name, options),
   }),
 };

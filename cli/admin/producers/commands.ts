@@ -1,5 +1,6 @@
 /** The commands for producers. */
 import { type CommandTable, command, word } from '../command-table.ts';
+import { listProducers } from './list.ts';
 
 export const producerCommands: CommandTable = {
   list: command({
@@ -8,6 +9,6 @@ export const producerCommands: CommandTable = {
       topic: word('-t, --topic <topic>', 'those that have sent its newest messages'),
     },
     isWatched: true,
-    run: async (it, options) => (await import('./list.ts')).listProducers(it, options),
+    run: listProducers,
   }),
 };

@@ -1,6 +1,12 @@
 /** The commands for open transactions. */
 import { wholeNumber } from '../arguments.ts';
 import { argumentOf, type CommandTable, command, flag, option } from '../command-table.ts';
+import {
+  askProducers,
+  countTransactions,
+  decideTransactions,
+  listTransactions,
+} from './open-transactions.ts';
 
 const COUNT_MAX = 10_000;
 
@@ -17,29 +23,24 @@ const deciding = (decision: 'commit' | 'rollback', doc: string) =>
   command({
     doc,
     ...selection,
-    run: async (it, options, consent) => {
-      const { decideTransactions } = await import('./open-transactions.ts');
-      await decideTransactions(it, { ...options, decision }, consent);
-    },
+    run: (it, options, consent) => decideTransactions(it, { ...options, decision }, consent),
   });
 
 export const transactionCommands: CommandTable = {
   count: command({
     doc: 'show how many are open on each broker, and since when',
     isWatched: true,
-    run: async (it) => (await import('./open-transactions.ts')).countTransactions(it),
+    run: countTransactions,
   }),
   list: command({
     doc: 'show open transactions, the oldest first',
     options: { givenUp, count },
-    run: async (it, options) =>
-      (await import('./open-transactions.ts')).listTransactions(it, options),
+    run: listTransactions,
   }),
   ask: command({
     doc: 'make brokers ask the producers again how transactions ended',
     ...selection,
-    run: async (it, options, consent) =>
-      (await import('./open-transactions.ts')).askProducers(it, options, consent),
+    run: askProducers,
   }),
   commit: deciding('commit', 'deliver messages whose producer does not decide'),
   rollback: deciding('rollback', 'discard messages whose producer does not decide'),

@@ -8,10 +8,9 @@ import {
   flag,
   word,
 } from '../command-table.ts';
-
-const load = () => import('./users.ts');
-const loadOwnLimits = () => import('./own-limits.ts');
-const loadTakeOver = () => import('./take-over.ts');
+import { showOwnLimits } from './own-limits.ts';
+import { exportUsers, importUsers } from './take-over.ts';
+import { check, forgetGroup, showRules, showUsers } from './users.ts';
 
 const user = argument('<user>', 'its name, which clients call their access key');
 const cluster = word('-c, --cluster <cluster>', 'only the brokers of this cluster');
@@ -19,12 +18,12 @@ export const userCommands: CommandTable = {
   list: command({
     doc: 'show the users',
     options: { cluster },
-    run: async (it, options) => (await load()).showUsers(it, options),
+    run: showUsers,
   }),
   limits: command({
     doc: 'show your own quota, and the limits and use of your tenant; every user may do this',
     options: { cluster },
-    run: async (it, options) => (await loadOwnLimits()).showOwnLimits(it, options),
+    run: showOwnLimits,
   }),
   create: FROM_OPERATION,
   update: FROM_OPERATION,
@@ -33,7 +32,7 @@ export const userCommands: CommandTable = {
     doc: 'let changes of users succeed without a broker group that is gone for good',
     arguments: { group: argument('<group>', 'the name of the broker group') },
     options: { cluster },
-    run: async (it, given) => (await load()).forgetGroup(it, given),
+    run: forgetGroup,
   }),
   export: command({
     doc: "write the users of one of RocketMQ's brokers to a file, with their passwords and rules",
@@ -41,14 +40,14 @@ export const userCommands: CommandTable = {
       broker: argument('<address>', 'host:port of the broker'),
       file: argument('<file>', 'a new file, which only you can read'),
     },
-    run: async (it, given) => (await loadTakeOver()).exportUsers(it, given),
+    run: exportUsers,
   }),
   import: command({
     doc: 'create the users of plain_acl.yml or of an export; existing users stay as they are',
     arguments: { files: argumentOf<string[]>('<file...>', 'the files, or - for standard input') },
     options: { cluster, dryRun: flag('--dry-run', 'only show what would be created') },
     asks: true,
-    run: async (it, given, consent) => (await loadTakeOver()).importUsers(it, given, consent),
+    run: importUsers,
   }),
 };
 
@@ -57,7 +56,7 @@ export const aclCommands: CommandTable = {
     doc: 'show the rules',
     arguments: { user: argumentOf<string | undefined>('[user]', 'only those of this user') },
     options: { cluster },
-    run: async (it, given) => (await load()).showRules(it, given),
+    run: showRules,
   }),
   allow: FROM_OPERATION,
   deny: FROM_OPERATION,
@@ -70,6 +69,6 @@ export const aclCommands: CommandTable = {
       resource: argument('<resource>', 'such as Topic:orders or Group:billing'),
     },
     options: { cluster, from: word('--from <address>', 'the IP address of the client') },
-    run: async (it, given) => (await load()).check(it, given),
+    run: check,
   }),
 };

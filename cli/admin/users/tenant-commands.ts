@@ -2,8 +2,7 @@
 import { TENANT_LIMIT_NAMES } from '../../../protocol/bodies/mod.ts';
 import { namedLimit, oneMore, wholeNumber } from '../arguments.ts';
 import { argument, type CommandTable, command, option, word } from '../command-table.ts';
-
-const load = () => import('./tenants.ts');
+import { create, describe, remove, showTenants, update } from './tenants.ts';
 
 const tenant = argument('<tenant>', 'its name');
 const cluster = word('-c, --cluster <cluster>', 'only the brokers of this cluster');
@@ -30,32 +29,32 @@ export const tenantCommands: CommandTable = {
   list: command({
     doc: 'show the tenants',
     options: { cluster },
-    run: async (it, given) => (await load()).showTenants(it, given),
+    run: showTenants,
   }),
   describe: command({
     doc: 'show the use, limits and grants of a tenant',
     arguments: { tenant },
     options: { cluster },
-    run: async (it, given) => (await load()).describe(it, given),
+    run: describe,
   }),
   create: command({
     doc: 'create a tenant',
     arguments: { tenant },
     options: settings,
-    run: async (it, given) => (await load()).create(it, given),
+    run: create,
   }),
   update: command({
     doc: 'change a tenant; what is left out stays',
     arguments: { tenant },
     options: settings,
     asks: true,
-    run: async (it, given, consent) => (await load()).update(it, given, consent),
+    run: update,
   }),
   delete: command({
     doc: 'delete a tenant that has no users; its topics and groups stay',
     arguments: { tenant },
     options: { cluster },
     asks: true,
-    run: async (it, given, consent) => (await load()).remove(it, given, consent),
+    run: remove,
   }),
 };

@@ -5,33 +5,36 @@ export { AdminError, type AdminErrorCode } from './admin-error.ts';
 export { type LoadResult, runLoad, STAMP_BYTES } from './bench/load.ts';
 export {
   applyForcedElection,
+  applyHandOver,
   type ForcedElectionPreview,
   type ForcedElectionRequest,
-  previewForcedElection,
-} from './brokers/forced-election.ts';
-export {
-  applyHandOver,
   type HandOverPreview,
   type HandOverRequest,
   type NewMaster,
+  previewForcedElection,
   previewHandOver,
-} from './brokers/hand-over.ts';
-export { lookUpMasters, type Masters, withMasters } from './brokers/masters.ts';
-export {
-  DISK_MARGINS,
-  isNearRefusal,
-  type RetentionFacts,
-  retentionFactsOf,
-  USUAL_REFUSE_RATIO,
-} from './brokers/retention.ts';
+} from './brokers/elections.ts';
 export {
   type BrokerProcess,
   type BrokerSelection,
   type ClusterSelection,
+  lookUpMasters,
+  type Masters,
   requireBrokers,
   requireMasters,
   requireMastersOfOneCluster,
-} from './brokers/selection.ts';
+  withMasters,
+} from './brokers/masters.ts';
+export {
+  DISK_MARGINS,
+  findTierFacts,
+  isNearRefusal,
+  type RetentionFacts,
+  retentionFactsOf,
+  type TierFacts,
+  UPLOAD_OVERDUE_MS,
+  USUAL_REFUSE_RATIO,
+} from './brokers/runtime-facts.ts';
 export {
   type BrokerSettings,
   type ChangedBroker,
@@ -46,7 +49,6 @@ export {
   describeBrokers,
   listBrokers,
 } from './brokers/status.ts';
-export { findTierFacts, type TierFacts, UPLOAD_OVERDUE_MS } from './brokers/tier.ts';
 export {
   findLackOfRoom,
   findUsedDisk,
@@ -74,12 +76,14 @@ export {
 } from './dead-letters/resend.ts';
 export type { DelayedMessage, DelayedQuery } from './delayed/delay-queues.ts';
 export {
+  applyRecall,
   countDelayed,
   type DelayedCount,
   type DelayedList,
   listDelayed,
+  previewRecall,
+  type RecallPreview,
 } from './delayed/delayed-messages.ts';
-export { applyRecall, previewRecall, type RecallPreview } from './delayed/recall.ts';
 export { type Facts, type Finding, type FindingRow, findingOf } from './findings/finding.ts';
 export { type ProblemKind, problemTexts } from './findings/problem-texts.ts';
 export { findProblems, findTableProblems, type Survey } from './findings/problems.ts';
@@ -101,7 +105,6 @@ export {
   previewGroupDeletion,
   updateGroup,
 } from './groups/changes.ts';
-export { versionName } from './groups/client-version.ts';
 export type { GroupSettings } from './groups/configs.ts';
 export {
   describeGroup,
@@ -111,14 +114,20 @@ export {
   readGroupSettings,
   type TopicLag,
 } from './groups/description.ts';
-export type { GroupLag, QueueLag } from './groups/lag.ts';
-export { type GroupLiteLag, readLiteLag, readProgress } from './groups/lite-lag.ts';
+export {
+  type GroupLag,
+  type GroupLiteLag,
+  type QueueLag,
+  readLiteLag,
+  readProgress,
+} from './groups/lag.ts';
 export {
   describeMembers,
   type MemberReport,
   type MembersQuery,
   type MembersReport,
   type QueueAssignment,
+  versionName,
 } from './groups/members.ts';
 export {
   applyOffsetReset,
@@ -209,11 +218,13 @@ export {
   describeQueues,
   describeRoute,
   describeTopic,
+  findSimilarTopic,
   isTopicMissing,
+  listTopics,
   type QueueSummary,
   type RouteEntry,
+  type TopicSummary,
 } from './topics/description.ts';
-export { findSimilarTopic, listTopics, type TopicSummary } from './topics/list.ts';
 export type { QueuePosition, QueueSelection } from './topics/queues.ts';
 export { type RatesQuery, readTopicRates, type TopicRates } from './topics/rates.ts';
 export type { HalfMessage } from './transactions/half-messages.ts';
@@ -229,7 +240,6 @@ export {
   type TransactionState,
 } from './transactions/open-transactions.ts';
 export { changeUsers, forgetBrokerGroup, isRefused } from './users/changes.ts';
-export { listOwnLimits, type OwnLimitsRow } from './users/own-limits.ts';
 export { type FoundUsers, usersOfPlainAcl } from './users/plain-acl.ts';
 export {
   applyImport,
@@ -238,7 +248,7 @@ export {
   readUsers,
   requireAllGroups,
 } from './users/take-over.ts';
-export { listTenants, type TenantRow } from './users/tenants.ts';
+export { listOwnLimits, listTenants, type OwnLimitsRow, type TenantRow } from './users/tenants.ts';
 export {
   type AccessVerdict,
   checkAccess,

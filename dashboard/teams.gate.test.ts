@@ -31,8 +31,7 @@ import { ROLES } from './api/roles.ts';
 import { Audit } from './login/audit.ts';
 import { type Grant, Person } from './login/person.ts';
 import { allRoutes } from './mod.ts';
-import { authorize } from './routes/authorize.ts';
-import type { Call, Download, Route } from './routes/route.ts';
+import { authorize, type Call, type Download, type Route } from './routes/route.ts';
 
 /** These tell names from the dashboard's memory, or from the list of all producers. */
 const LISTS =

@@ -10,8 +10,8 @@ import { Audit } from './login/audit.ts';
 import { personFieldOf } from './login/broker-rules.ts';
 import { type Grant, Person } from './login/person.ts';
 import { allRoutes, type Route } from './mod.ts';
-import { authorize } from './routes/authorize.ts';
 import { overviewOf } from './routes/overview.ts';
+import { authorize } from './routes/route.ts';
 import { agreedTenants, usableGrants } from './state/tenants.ts';
 
 function logIn({ cluster, dashboard }: Teams, ...grants: Grant[]) {

@@ -3,8 +3,8 @@
 import { expect, test } from 'vitest';
 import { formatPerson } from '../access/mod.ts';
 import type { Consent } from '../cli/admin/command-table.ts';
-import { showOwnLimits } from '../cli/admin/users/own-limits.ts';
 import * as users from '../cli/admin/users/users.ts';
+import { showOwnLimits } from '../cli/admin/users/users.ts';
 import {
   brokerRequests,
   CLIENT_USER,
@@ -15,8 +15,7 @@ import {
 import { NAME_SERVER } from '../simulation/clusters/specs.ts';
 import { pullOf, requestOf } from '../simulation/life/group-client.ts';
 import { ADMIN, SERVERS } from './cluster/spec.ts';
-import type { ClosedCluster } from './fakes/closed-cluster.ts';
-import { withClosedCluster } from './fakes/closed-cluster.ts';
+import { type ClosedCluster, withClosedCluster } from './fakes/closed-cluster.ts';
 import { FakeInvocation } from './fakes/invocation.ts';
 import {
   createGroup,

@@ -5,7 +5,7 @@
 import { Producer, Reader, UnconfirmedSend } from '../../client/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
 import { AdminError } from '../admin-error.ts';
-import { type BrokerSelection, requireMastersOfOneCluster } from '../brokers/selection.ts';
+import { type BrokerSelection, requireMastersOfOneCluster } from '../brokers/masters.ts';
 import type { Connection } from '../connection.ts';
 import { requireCallError } from '../survey/probe.ts';
 import { createTopic } from '../topics/changes.ts';

@@ -1,7 +1,7 @@
 /** Asks all masters within a time limit. If a master does not answer, the result is partial. */
 import { Failure, RemoteRefusal } from '../../client/mod.ts';
 import { type Clock, NetworkError } from '../../runtime/mod.ts';
-import type { BrokerProcess } from './selection.ts';
+import type { BrokerProcess } from './masters.ts';
 
 /** A broker group that is missing from a result. */
 export interface Gap {

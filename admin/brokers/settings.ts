@@ -2,7 +2,7 @@
 import { shownValue } from '../../config/mod.ts';
 import { AdminError } from '../admin-error.ts';
 import type { Connection } from '../connection.ts';
-import { type BrokerProcess, type BrokerSelection, requireBrokers } from './selection.ts';
+import { type BrokerProcess, type BrokerSelection, requireBrokers } from './masters.ts';
 
 export interface BrokerSettings extends Omit<BrokerProcess, 'cluster'> {
   readonly config: Readonly<Record<string, string>>;

@@ -5,7 +5,7 @@
 import { type BrokerStatus, RemoteRefusal, type Replication } from '../../client/mod.ts';
 import { NetworkError } from '../../runtime/mod.ts';
 import type { Connection } from '../connection.ts';
-import { type BrokerProcess, type BrokerSelection, requireBrokers } from './selection.ts';
+import { type BrokerProcess, type BrokerSelection, requireBrokers } from './masters.ts';
 
 /** A `read only` master accepts no messages, for example because its disk is full. */
 export type BrokerState = 'ready' | 'read only' | 'replica' | 'standby' | 'no answer';

@@ -8,8 +8,12 @@
  */
 import { Producer, type QueueStatus, type ReceivedMessage } from '../../client/mod.ts';
 import { AdminError } from '../admin-error.ts';
-import { lookUpMasters, type Masters, withMasters } from '../brokers/masters.ts';
-import type { BrokerProcess } from '../brokers/selection.ts';
+import {
+  type BrokerProcess,
+  lookUpMasters,
+  type Masters,
+  withMasters,
+} from '../brokers/masters.ts';
 import type { Connection } from '../connection.ts';
 import { withPlainBody } from '../messages/bodies.ts';
 import { givenUpMsOf, originOf } from '../messages/origin.ts';

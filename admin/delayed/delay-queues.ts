@@ -13,7 +13,7 @@ import {
   splitDelayLevels,
   TIMER_TOPIC,
 } from '../../protocol/mod.ts';
-import type { BrokerProcess } from '../brokers/selection.ts';
+import type { BrokerProcess } from '../brokers/masters.ts';
 import type { Connection } from '../connection.ts';
 
 export interface DelayedQuery {

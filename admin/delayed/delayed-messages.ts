@@ -1,4 +1,7 @@
-/** Counts and lists the delayed messages that are not due yet: delay levels and timer messages. */
+/** Counts and lists the delayed messages that are not due yet, and recalls timer messages. */
+
+import { Producer } from '../../client/mod.ts';
+import { decodeHandle } from '../../protocol/mod.ts';
 import { lookUpMasters } from '../brokers/masters.ts';
 import type { Connection } from '../connection.ts';
 import {
@@ -49,4 +52,26 @@ async function readAll(connection: Connection, query: DelayedQuery): Promise<Del
     return readDelayQueues({ connection, master, query, nowMs });
   });
   return found.flat();
+}
+
+export interface RecallPreview {
+  readonly recallHandle: string;
+  readonly topic: string;
+  readonly brokerName: string;
+  readonly messageId: string;
+}
+
+/** Throws a `Failure` if the handle is malformed. */
+export function previewRecall(recallHandle: string): RecallPreview {
+  const { topic, brokerName, uniqueKey } = decodeHandle(recallHandle);
+  return { recallHandle, topic, brokerName, messageId: uniqueKey };
+}
+
+/** Rejects if the message is already due, or if the broker does not allow recalls. */
+export async function applyRecall(
+  { runtime, nameServers }: Connection,
+  { recallHandle }: RecallPreview,
+): Promise<void> {
+  await using producer = Producer.start(runtime, { nameServers });
+  await producer.recall(recallHandle);
 }

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import { retentionFactsOf } from '../brokers/retention.ts';
-import { findTierFacts, type TierFacts } from '../brokers/tier.ts';
+import { findTierFacts, retentionFactsOf, type TierFacts } from '../brokers/runtime-facts.ts';
 import { NOT_YET } from '../survey/probe.ts';
 import type { GroupRow, Tables, TopicRow } from '../survey/tables.ts';
 import type {

@@ -8,8 +8,7 @@ import type { Topology } from '../survey/topology.ts';
 import { bySeverity, type Finding, findingOf } from './finding.ts';
 import { findGroupProblems } from './group-problems.ts';
 import { type ProblemKind, problemTexts } from './problem-texts.ts';
-import { findServerProblems } from './server-problems.ts';
-import { findSiteProblems, isStandby } from './site-problems.ts';
+import { findServerProblems, findSiteProblems, isStandby } from './server-problems.ts';
 
 const OF_SERVERS_MAX = 30;
 const OF_TOPICS_MAX = 5;

@@ -8,7 +8,7 @@ import {
   findCanaryRule,
 } from '../../protocol/bodies/mod.ts';
 import { isRetryTopic } from '../../protocol/mod.ts';
-import type { BrokerProcess } from '../brokers/selection.ts';
+import type { BrokerProcess } from '../brokers/masters.ts';
 import type { Connection } from '../connection.ts';
 
 export type CanaryPhase = CanaryTopicState['phase'];

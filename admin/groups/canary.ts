@@ -2,8 +2,7 @@
 import { type CanaryRule, groupAttribute } from '../../protocol/bodies/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
 import { AdminError } from '../admin-error.ts';
-import { lookUpMasters } from '../brokers/masters.ts';
-import type { ClusterSelection } from '../brokers/selection.ts';
+import { type ClusterSelection, lookUpMasters } from '../brokers/masters.ts';
 import type { Connection } from '../connection.ts';
 import {
   CANARY_TIMEOUT_SECONDS,

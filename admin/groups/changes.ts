@@ -15,8 +15,12 @@ import {
   retryTopic,
 } from '../../protocol/mod.ts';
 import { AdminError } from '../admin-error.ts';
-import { lookUpMasters, type Masters } from '../brokers/masters.ts';
-import type { BrokerProcess, ClusterSelection } from '../brokers/selection.ts';
+import {
+  type BrokerProcess,
+  type ClusterSelection,
+  lookUpMasters,
+  type Masters,
+} from '../brokers/masters.ts';
 import type { Connection } from '../connection.ts';
 import {
   findAnyConfig,

@@ -3,8 +3,7 @@ import { type GroupConfig, isOwnGroup } from '../../client/mod.ts';
 import { findNearest } from '../../config/mod.ts';
 import { groupAttribute } from '../../protocol/bodies/mod.ts';
 import { Failure, requireGroupName } from '../../protocol/mod.ts';
-import type { Masters } from '../brokers/masters.ts';
-import type { BrokerProcess } from '../brokers/selection.ts';
+import type { BrokerProcess, Masters } from '../brokers/masters.ts';
 
 export interface GroupOnMaster {
   readonly master: BrokerProcess;

@@ -1,12 +1,17 @@
 /** Consumer groups as their brokers see them: settings, members, subscriptions and lag. */
 import type { GroupMember, GroupMembers, GroupSubscription } from '../../client/mod.ts';
 import { isRetryTopic } from '../../protocol/mod.ts';
-import { lookUpMasters } from '../brokers/masters.ts';
-import type { ClusterSelection } from '../brokers/selection.ts';
+import { type ClusterSelection, lookUpMasters } from '../brokers/masters.ts';
 import type { Connection } from '../connection.ts';
 import { type GroupSettings, readGroups, requireGroup, settingsOf } from './configs.ts';
-import { type GroupLag, type QueueLag, readGroupLag, sumLag } from './lag.ts';
-import { findLiteLag, type GroupLiteLag } from './lite-lag.ts';
+import {
+  findLiteLag,
+  type GroupLag,
+  type GroupLiteLag,
+  type QueueLag,
+  readGroupLag,
+  sumLag,
+} from './lag.ts';
 import { readConnections } from './members.ts';
 
 export interface GroupSummary extends Omit<GroupLag, 'queues'> {

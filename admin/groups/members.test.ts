@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isHanging, withHandlersFirst } from './members.ts';
+import { isHanging, versionName, withHandlersFirst } from './members.ts';
 
 test('a member hangs that has messages and finished none for a minute', () => {
   const nowMs = 1_000_000;
@@ -15,4 +15,14 @@ test("the threads of a group's handler come first, and no thread is lost", () =>
   expect(withHandlersFirst(stacks('main', similar, own, 'timer'), 'shop')).toBe(
     stacks(own, 'main', similar, 'timer'),
   );
+});
+
+test.each([
+  [401, '4.9.4'],
+  [479, '5.3.3'],
+  [412, '5.0.0-SNAPSHOT'],
+  [317, '4.5.2'],
+  [3, '3'],
+])('version %d of a client is %s', (version, name) => {
+  expect(versionName(version)).toBe(name);
 });

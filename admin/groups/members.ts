@@ -17,8 +17,12 @@ import {
   versionOfClient,
 } from '../../protocol/bodies/mod.ts';
 import { NetworkError } from '../../runtime/mod.ts';
-import { lookUpMasters, type Masters } from '../brokers/masters.ts';
-import type { BrokerProcess, ClusterSelection } from '../brokers/selection.ts';
+import {
+  type BrokerProcess,
+  type ClusterSelection,
+  lookUpMasters,
+  type Masters,
+} from '../brokers/masters.ts';
 import type { Connection } from '../connection.ts';
 import { type Canary, queuesByVersion, readCanaryOn, sumCanary } from './canary-state.ts';
 import { type GroupOnMaster, requireGroup } from './configs.ts';
@@ -222,4 +226,18 @@ function reportOf(
 
 function keyOf({ brokerName, queueId, topic }: MessageQueue): string {
   return `${topic}@${brokerName}:${queueId}`;
+}
+
+// Clients send their version as an index into RocketMQ's list of versions.
+
+/** The index of RocketMQ 3.9. From this index on, each release has two entries: snapshot and final. */
+const FIRST_REGULAR = 194;
+
+/** Returns a name such as `4.9.4`, or the plain number for versions before 3.9. */
+export function versionName(version: number): string {
+  if (version < FIRST_REGULAR) return String(version);
+  const index = version - 32;
+  const minor = Math.floor(index / 20) + 1;
+  const name = `${3 + Math.floor(minor / 10)}.${minor % 10}.${Math.floor((index % 20) / 2)}`;
+  return index % 2 === 0 ? `${name}-SNAPSHOT` : name;
 }

@@ -13,8 +13,12 @@ import {
 import { groupAttribute } from '../../protocol/bodies/mod.ts';
 import { responseCodes } from '../../protocol/mod.ts';
 import { AdminError } from '../admin-error.ts';
-import { lookUpMasters, type Masters, withMasters } from '../brokers/masters.ts';
-import type { ClusterSelection } from '../brokers/selection.ts';
+import {
+  type ClusterSelection,
+  lookUpMasters,
+  type Masters,
+  withMasters,
+} from '../brokers/masters.ts';
 import type { Connection } from '../connection.ts';
 import { readQueues } from '../topics/description.ts';
 import {

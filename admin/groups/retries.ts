@@ -1,8 +1,7 @@
 /** How often, and after which delays, a group retries a message that it failed to consume. */
 
 import { parseDelayMs, splitDelayLevels } from '../../protocol/mod.ts';
-import { lookUpMasters } from '../brokers/masters.ts';
-import type { ClusterSelection } from '../brokers/selection.ts';
+import { type ClusterSelection, lookUpMasters } from '../brokers/masters.ts';
 import type { Connection } from '../connection.ts';
 import { type GroupOnMaster, requireGroup } from './configs.ts';
 

@@ -1,7 +1,7 @@
 /** Which groups read a topic. */
 import { isOwnGroup, type ReceivedMessage } from '../../client/mod.ts';
 import { PROPERTY } from '../../protocol/mod.ts';
-import type { BrokerProcess } from '../brokers/selection.ts';
+import type { BrokerProcess } from '../brokers/masters.ts';
 import type { Connection } from '../connection.ts';
 
 /** The groups that consume the topic, or have an offset in it; sorted. */

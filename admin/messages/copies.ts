@@ -10,7 +10,7 @@ import {
 } from '../../protocol/mod.ts';
 import { AdminError } from '../admin-error.ts';
 import type { Gap } from '../brokers/answering-masters.ts';
-import { type BrokerProcess, requireBrokers } from '../brokers/selection.ts';
+import { type BrokerProcess, requireBrokers } from '../brokers/masters.ts';
 import type { Connection } from '../connection.ts';
 import { withPlainBody } from './bodies.ts';
 import { byStoreTime } from './list.ts';

@@ -14,7 +14,7 @@ import {
   retryTopic,
   splitTagExpression,
 } from '../../protocol/mod.ts';
-import type { BrokerProcess } from '../brokers/selection.ts';
+import type { BrokerProcess } from '../brokers/masters.ts';
 import type { Connection } from '../connection.ts';
 import {
   type Copies,

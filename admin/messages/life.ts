@@ -23,7 +23,7 @@ import {
 import { NetworkError } from '../../runtime/mod.ts';
 import { AdminError } from '../admin-error.ts';
 import type { Gap } from '../brokers/answering-masters.ts';
-import type { BrokerProcess } from '../brokers/selection.ts';
+import type { BrokerProcess } from '../brokers/masters.ts';
 import type { Connection } from '../connection.ts';
 import { groupsOfMessage } from '../groups/topic-groups.ts';
 import { readUndecided } from '../transactions/half-messages.ts';

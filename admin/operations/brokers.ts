@@ -3,10 +3,11 @@ import { shownValue } from '../../config/mod.ts';
 import { AdminError } from '../admin-error.ts';
 import {
   applyForcedElection,
+  applyHandOver,
   type ForcedElectionPreview,
   previewForcedElection,
-} from '../brokers/forced-election.ts';
-import { applyHandOver, previewHandOver } from '../brokers/hand-over.ts';
+  previewHandOver,
+} from '../brokers/elections.ts';
 import { changeBrokerSettings, readBrokerSettings } from '../brokers/settings.ts';
 import { name, optional, text, whole } from '../shapes/shapes.ts';
 import { commandLine } from './command-line.ts';

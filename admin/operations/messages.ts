@@ -5,7 +5,7 @@ import { Failure, PROPERTY } from '../../protocol/mod.ts';
 import { AdminError } from '../admin-error.ts';
 import { readBrokerSettings } from '../brokers/settings.ts';
 import { applyResend, previewResend } from '../dead-letters/resend.ts';
-import { applyRecall, previewRecall } from '../delayed/recall.ts';
+import { applyRecall, previewRecall } from '../delayed/delayed-messages.ts';
 import { consumeNow } from '../messages/consume-now.ts';
 import { sendMessages } from '../messages/sending.ts';
 import { dictionary, list, name, oneOf, optional, text, whole } from '../shapes/shapes.ts';

@@ -2,7 +2,7 @@
 import { NEW_TOPIC, type TopicDetails } from '../../client/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
 import { AdminError } from '../admin-error.ts';
-import { requireMasters } from '../brokers/selection.ts';
+import { requireMasters } from '../brokers/masters.ts';
 import type { Finding } from '../findings/finding.ts';
 import { flag, name, oneOf, optional, whole } from '../shapes/shapes.ts';
 import { cleanupOf, liteExpirationOf, MESSAGE_TYPES } from '../topics/attributes.ts';

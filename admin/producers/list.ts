@@ -8,7 +8,7 @@
 import type { ConnectedProducer } from '../../client/mod.ts';
 import { PROPERTY } from '../../protocol/mod.ts';
 import { askMasters, deadlineAfter, type Gap } from '../brokers/answering-masters.ts';
-import { type BrokerProcess, requireBrokers } from '../brokers/selection.ts';
+import { type BrokerProcess, requireBrokers } from '../brokers/masters.ts';
 import type { Connection } from '../connection.ts';
 import { requireRoute } from '../topics/description.ts';
 

@@ -5,10 +5,8 @@
  */
 import { findStandbyLagMs, type SiteStatus, siteStateOf } from '../../protocol/bodies/mod.ts';
 import { findAging } from '../brokers/aging.ts';
-import { retentionFactsOf } from '../brokers/retention.ts';
+import { findTierFacts, findTransactionFacts, retentionFactsOf } from '../brokers/runtime-facts.ts';
 import { type BrokerState, figuresOf } from '../brokers/status.ts';
-import { findTierFacts } from '../brokers/tier.ts';
-import { findTransactionFacts } from '../brokers/transactions.ts';
 import { judgeSite } from '../sites/site-groups.ts';
 import type { BrokerGroup, GroupSite, Replica } from './topology.ts';
 import type { GroupSettings, WatchedBroker } from './watched-broker.ts';

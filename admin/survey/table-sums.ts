@@ -7,7 +7,7 @@ import { type RemovedSum, sumRemoved } from '../../protocol/bodies/mod.ts';
 import { deadLetterTopic, isRetryTopic, isSystemGroup } from '../../protocol/mod.ts';
 import { type Clock, endOfTurn } from '../../runtime/mod.ts';
 import type { Cleanup } from '../topics/attributes.ts';
-import type { TopicSummary } from '../topics/list.ts';
+import type { TopicSummary } from '../topics/description.ts';
 import type { GroupRow, Tables, TopicRow } from './tables.ts';
 
 const ROWS_A_TURN = 4000;

@@ -7,7 +7,7 @@ import { RemoteRefusal } from '../../client/mod.ts';
 import { responseCodes } from '../../protocol/mod.ts';
 import { endOfTurn } from '../../runtime/mod.ts';
 import type { Connection } from '../connection.ts';
-import { topicKinds } from '../topics/list.ts';
+import { topicKinds } from '../topics/description.ts';
 import { readBulkSummary } from './bulk-summary.ts';
 import { requireCallError } from './probe.ts';
 import { findWorkingMaster } from './replica-events.ts';

@@ -5,7 +5,7 @@
 import type { RemovedSum } from '../../protocol/bodies/mod.ts';
 import type { Gap } from '../brokers/answering-masters.ts';
 import type { Cleanup } from '../topics/attributes.ts';
-import type { TopicSummary } from '../topics/list.ts';
+import type { TopicSummary } from '../topics/description.ts';
 
 export interface Tables {
   /** The time at which the oldest figure was read. */

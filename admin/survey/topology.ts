@@ -5,10 +5,8 @@
  */
 import type { SiteState } from '../../protocol/bodies/mod.ts';
 import type { Aging } from '../brokers/aging.ts';
-import type { RetentionFacts } from '../brokers/retention.ts';
+import type { RetentionFacts, TierFacts, TransactionFacts } from '../brokers/runtime-facts.ts';
 import type { BrokerFigures, BrokerState } from '../brokers/status.ts';
-import type { TierFacts } from '../brokers/tier.ts';
-import type { TransactionFacts } from '../brokers/transactions.ts';
 
 export interface Topology {
   readonly timestamp: number;

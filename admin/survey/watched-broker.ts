@@ -7,8 +7,8 @@ import type { ReplicasByGroup, Replication } from '../../client/mod.ts';
 import type { SiteStatus } from '../../protocol/bodies/mod.ts';
 import { PERMISSION } from '../../protocol/mod.ts';
 import { type Clock, formatAddress } from '../../runtime/mod.ts';
+import { retentionMsOf } from '../brokers/runtime-facts.ts';
 import { isGantry } from '../brokers/status.ts';
-import { retentionMsOf } from '../brokers/tier.ts';
 import type { Connection } from '../connection.ts';
 import { type Ask, Probe } from './probe.ts';
 

@@ -8,7 +8,7 @@ import {
   type ClusterSelection,
   requireMasters,
   requireMastersOfOneCluster,
-} from '../brokers/selection.ts';
+} from '../brokers/masters.ts';
 import type { Connection } from '../connection.ts';
 import { type AttributeSettings, attributesOf } from './attributes.ts';
 import { requireRoute } from './description.ts';

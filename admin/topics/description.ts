@@ -1,13 +1,22 @@
-/** Which brokers have a topic, and what its queues hold. */
+/** Which topics there are, which brokers have a topic, and what its queues hold. */
 import {
   type QueueStatus,
   RemoteRefusal,
   type TopicConfig,
   type TopicRoute,
 } from '../../client/mod.ts';
-import { Failure, requireTopicName, responseCodes } from '../../protocol/mod.ts';
+import { findNearest } from '../../config/mod.ts';
+import {
+  Failure,
+  isDerivedTopic,
+  isRetryTopic,
+  isSystemTopic,
+  replyTopic,
+  requireTopicName,
+  responseCodes,
+} from '../../protocol/mod.ts';
 import { AdminError } from '../admin-error.ts';
-import { requireMasters } from '../brokers/selection.ts';
+import { requireMasters } from '../brokers/masters.ts';
 import type { Connection } from '../connection.ts';
 import { type Cleanup, cleanupOf } from './attributes.ts';
 
@@ -112,4 +121,36 @@ export async function requireRoute(
 export function isTopicMissing(error: unknown): error is Failure | RemoteRefusal {
   if (error instanceof Failure) return error.name === 'TopicNotFound';
   return error instanceof RemoteRefusal && error.code === responseCodes.TOPIC_NOT_EXIST;
+}
+
+export interface TopicSummary {
+  readonly topic: string;
+  readonly kind: 'normal' | 'retry' | 'dead letter' | 'system';
+}
+
+export async function listTopics({ admin }: Connection): Promise<TopicSummary[]> {
+  const [names, { clusters, brokers }] = await Promise.all([admin.topics(), admin.clusterInfo()]);
+  const kindOfTopic = topicKinds(new Set(clusters.keys()), [...brokers.keys()]);
+  return names.map((topic) => ({ topic, kind: kindOfTopic(topic) }));
+}
+
+export function topicKinds(
+  clusters: ReadonlySet<string>,
+  brokerNames: readonly string[],
+): (topic: string) => TopicSummary['kind'] {
+  const own = new Set([...clusters, ...brokerNames, ...Array.from(clusters, replyTopic)]);
+  return (topic) => (own.has(topic) ? 'system' : kindOf(topic));
+}
+
+export async function findSimilarTopic(
+  { admin }: Connection,
+  name: string,
+): Promise<string | undefined> {
+  return findNearest(name, await admin.topics());
+}
+
+function kindOf(topic: string): TopicSummary['kind'] {
+  if (isSystemTopic(topic)) return 'system';
+  if (!isDerivedTopic(topic)) return 'normal';
+  return isRetryTopic(topic) ? 'retry' : 'dead letter';
 }

@@ -2,8 +2,7 @@
 import { isOwnGroup, type Rates } from '../../client/mod.ts';
 import { lookUpMasters, type Masters } from '../brokers/masters.ts';
 import type { Connection } from '../connection.ts';
-import { requireRoute } from './description.ts';
-import { listTopics } from './list.ts';
+import { listTopics, requireRoute } from './description.ts';
 
 export interface TopicRates {
   readonly topic: string;

@@ -11,7 +11,7 @@ import {
   PROPERTY,
   TRANSACTION_EXPIRED_TOPIC,
 } from '../../protocol/mod.ts';
-import type { BrokerProcess } from '../brokers/selection.ts';
+import type { BrokerProcess } from '../brokers/masters.ts';
 import type { Connection } from '../connection.ts';
 
 /** The consumer group under which a broker stores its own offsets in the half and operation topics. */

@@ -3,9 +3,13 @@
  * again, or decides them in the place of their producer.
  */
 import { AdminError } from '../admin-error.ts';
-import { lookUpMasters, type Masters, withMasters } from '../brokers/masters.ts';
-import type { BrokerProcess } from '../brokers/selection.ts';
-import { findTransactionFacts } from '../brokers/transactions.ts';
+import {
+  type BrokerProcess,
+  lookUpMasters,
+  type Masters,
+  withMasters,
+} from '../brokers/masters.ts';
+import { findTransactionFacts } from '../brokers/runtime-facts.ts';
 import type { Connection } from '../connection.ts';
 import {
   byAge,

@@ -5,8 +5,7 @@
  */
 import { RemoteRefusal } from '../../client/mod.ts';
 import { AdminError } from '../admin-error.ts';
-import type { Masters } from '../brokers/masters.ts';
-import type { BrokerProcess } from '../brokers/selection.ts';
+import type { BrokerProcess, Masters } from '../brokers/masters.ts';
 
 /** For each master that answered, the other broker groups that it knows. */
 type GroupLists = ReadonlyMap<string, readonly string[]>;

@@ -1,8 +1,7 @@
 /** The state of a group's canary on all masters, with setup warnings. Members are not queried. */
 import { requireGroupName } from '../../protocol/mod.ts';
 import { askMasters, deadlineAfter, type Gap } from '../brokers/answering-masters.ts';
-import { withMasters } from '../brokers/masters.ts';
-import { type ClusterSelection, requireBrokers } from '../brokers/selection.ts';
+import { type ClusterSelection, requireBrokers, withMasters } from '../brokers/masters.ts';
 import type { Connection } from '../connection.ts';
 import { type Finding, findingOf } from '../findings/finding.ts';
 import { type Canary, readCanaryOn, sumCanary } from '../groups/canary-state.ts';

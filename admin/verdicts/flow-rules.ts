@@ -1,10 +1,11 @@
-/** Rules about groups that work but do not keep up: failures, uneven lag, rates and expiry. */
-
+/** Rules about groups that work but do not keep up: failures, uneven lag, rates, expiry and removal. */
 import { showQueue } from '../../client/mod.ts';
+import { REMOVAL_SHOWN_MS, sumRemoved } from '../../protocol/bodies/mod.ts';
 import { isRetryTopic } from '../../protocol/mod.ts';
 import { ageMsOf } from '../brokers/aging.ts';
 import {
   BEHIND_MS,
+  findLiteLagOf,
   findSubscription,
   hasNewMember,
   heldBy,
@@ -12,6 +13,7 @@ import {
   type Observations,
   type ObservedQueue,
 } from './observations.ts';
+import { mayHideMembers } from './setup-rules.ts';
 import { isFiltered } from './stuck-rules.ts';
 import { byWait, type Cause, type Evidence, lagFacts, sumOf } from './verdict.ts';
 
@@ -194,4 +196,39 @@ function isOverloaded(evidence: Evidence, topic: string, queues: readonly Observ
   if (queues.some(({ pop }) => pop !== null)) return members.length > 0;
   const byMember = Map.groupBy(queues.flatMap(holdersOf), ({ clientId }) => clientId);
   return byMember.size > 0 && [...byMember.values()].every((own) => sumOf(own, heldBy) > 0);
+}
+
+// Rules about groups that consume lite topics. There are too many lite topics to observe each one.
+
+export function findUnreadLiteTopics(evidence: Evidence): Cause[] {
+  const lite = findLiteLagOf(evidence);
+  if (lite === undefined || lite.lag === 0) return [];
+  const { lag, lagMs, liteTopics, parentTopic: topic } = lite;
+  const facts = { lag, lagMs: lagMs ?? '?', topic, liteTopic: liteTopics[0]?.liteTopic ?? '?' };
+  const hasNoMembers = evidence.members.length === 0 && !mayHideMembers(evidence);
+  // If ordinary queues have lag too, another rule has already reported `noMembers`.
+  if (hasNoMembers && !evidence.queues.some((queue) => queue.lag > 0)) {
+    return [{ kind: 'noMembers', facts, queues: [] }];
+  }
+  return (lagMs ?? BEHIND_MS) < BEHIND_MS ? [] : [{ kind: 'liteTopicsBehind', facts, queues: [] }];
+}
+
+const LISTED_MAX = 5;
+
+/** One verdict for each topic and cause, newest first. */
+export function findRemovals({ brokers, timestamp }: Evidence): Cause[] {
+  const entries = brokers
+    .flatMap(({ removedUnread = [] }) => removedUnread)
+    .toSorted((left, right) => right.lastMs - left.lastMs);
+  const alike = [...Map.groupBy(entries, ({ cause, topic }) => `${topic}@${cause}`).values()];
+  return alike.slice(0, LISTED_MAX).flatMap((same) => {
+    const [newest, sum] = [same[0], sumRemoved(same)];
+    if (newest === undefined || sum === undefined) return [];
+    const removedAgoMs = Math.max(0, timestamp - sum.lastMs);
+    return {
+      kind: removedAgoMs < REMOVAL_SHOWN_MS ? 'messagesRemoved' : 'messagesRemovedEarlier',
+      facts: { topic: newest.topic, cause: newest.cause, removed: sum.count, removedAgoMs },
+      queues: [],
+    };
+  });
 }

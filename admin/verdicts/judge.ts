@@ -7,10 +7,15 @@
 import { type MessageQueue, showQueue } from '../../client/mod.ts';
 import { bySeverity, findingOf } from '../findings/finding.ts';
 import { findCanarySetup, findLaggingVersion, laggingHolders } from './canary-rules.ts';
-import { compareRates, findExpiry, findFailures, findUnevenLag } from './flow-rules.ts';
-import { findUnreadLiteTopics } from './lite-rules.ts';
+import {
+  compareRates,
+  findExpiry,
+  findFailures,
+  findRemovals,
+  findUnevenLag,
+  findUnreadLiteTopics,
+} from './flow-rules.ts';
 import { holdersByQueue, type Observations } from './observations.ts';
-import { findRemovals } from './removal-rules.ts';
 import {
   findBans,
   findDifferentSubscriptions,

@@ -15,8 +15,7 @@ import type { Aging } from '../brokers/aging.ts';
 import type { Gap } from '../brokers/answering-masters.ts';
 import type { Canary } from '../groups/canary-state.ts';
 import type { GroupSettings } from '../groups/configs.ts';
-import type { QueueLag } from '../groups/lag.ts';
-import { type GroupLiteLag, sumLiteLags } from '../groups/lite-lag.ts';
+import { type GroupLiteLag, type QueueLag, sumLiteLags } from '../groups/lag.ts';
 import type { Cleanup } from '../topics/attributes.ts';
 
 /**

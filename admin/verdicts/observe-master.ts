@@ -10,13 +10,12 @@ import {
 } from '../../client/mod.ts';
 import { deadLetterTopic, isRetryTopic, PERMISSION } from '../../protocol/mod.ts';
 import { findAging } from '../brokers/aging.ts';
-import type { BrokerProcess } from '../brokers/selection.ts';
-import { retentionMsOf } from '../brokers/tier.ts';
+import type { BrokerProcess } from '../brokers/masters.ts';
+import { retentionMsOf } from '../brokers/runtime-facts.ts';
 import type { Connection } from '../connection.ts';
 import { type CanaryOnMaster, readCanaryOn } from '../groups/canary-state.ts';
 import { settingsOf } from '../groups/configs.ts';
-import { queueLag } from '../groups/lag.ts';
-import { findLiteLag } from '../groups/lite-lag.ts';
+import { findLiteLag, queueLag } from '../groups/lag.ts';
 import { cleanupOf } from '../topics/attributes.ts';
 import { isBehind, type ObservedBroker, type ObservedQueue } from './observations.ts';
 

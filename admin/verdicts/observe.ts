@@ -6,8 +6,7 @@ import { type GroupMember, type GroupMembers, RemoteRefusal } from '../../client
 import { isRetryTopic, requireGroupName, responseCodes } from '../../protocol/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import { type Attempt, askMasters, deadlineAfter, type Gap } from '../brokers/answering-masters.ts';
-import { withMasters } from '../brokers/masters.ts';
-import { type BrokerProcess, requireBrokers } from '../brokers/selection.ts';
+import { type BrokerProcess, requireBrokers, withMasters } from '../brokers/masters.ts';
 import type { Connection } from '../connection.ts';
 import { sumCanary } from '../groups/canary-state.ts';
 import { groupNotFound } from '../groups/configs.ts';

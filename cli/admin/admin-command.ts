@@ -34,8 +34,7 @@ const bench = command({
     broker: word('-b, --broker <broker>', 'only this broker group'),
   },
   asks: true,
-  run: async (it, options, consent) =>
-    (await import('./bench/bench.ts')).bench(it, options, consent),
+  run: async (it, options, consent) => (await import('./bench.ts')).bench(it, options, consent),
 });
 
 export function addAdmin(gantry: Command, others: CommandTable): void {

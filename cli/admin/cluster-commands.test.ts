@@ -4,17 +4,16 @@ import { describe, expect, test } from 'vitest';
 import { consumeStats, kvTable } from '../../protocol/bodies/mod.ts';
 import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
 import { NAME_SERVER, singleBrokers } from '../../simulation/clusters/specs.ts';
-import { type ClusterSpec } from '../../test/cluster/spec.ts';
+import type { ClusterSpec } from '../../test/cluster/spec.ts';
 import { type TopicT, withTopic } from '../../test/fakes/client/topic-t.ts';
 import { FakeInvocation } from '../../test/fakes/invocation.ts';
 import { createTopic, deleteTopic } from '../../test/fakes/operation-commands.ts';
 import type { OutputForm } from '../output.ts';
-import { changeConfig, showConfig } from './brokers/settings.ts';
-import { listCluster, showBrokers } from './brokers/status.ts';
-import { showProgress } from './groups/progress.ts';
+import { changeConfig, listCluster, showBrokers, showConfig } from './brokers.ts';
+import { showProgress } from './groups.ts';
 import { queryMessages, viewMessage } from './messages/search.ts';
 import { showTime } from './times.ts';
-import { listTopics, showRoute, showTopic } from './topics/list.ts';
+import { listTopics, showRoute, showTopic } from './topics.ts';
 
 interface World extends TopicT {
   readonly table: FakeInvocation;

@@ -3,20 +3,20 @@
  * operations. The others read, stream, or exist only here.
  */
 import { operations } from '../../admin/operations/mod.ts';
-import { brokerCommands, clusterCommands } from './brokers/commands.ts';
+import { brokerCommands, clusterCommands } from './brokers.ts';
 import type { CommandTable } from './command-table.ts';
-import { deadLetterCommands } from './dead-letters/commands.ts';
-import { delayedCommands } from './delayed/commands.ts';
-import { groupCommands } from './groups/commands.ts';
-import { liteCommands } from './lite/commands.ts';
+import { deadLetterCommands } from './dead-letters.ts';
+import { delayedCommands } from './delayed.ts';
+import { groupCommands } from './groups.ts';
+import { liteCommands } from './lite.ts';
 import { consumeCommand, messageCommands, sendCommand } from './messages/commands.ts';
 import { withOperations } from './operation-commands.ts';
-import { producerCommands } from './producers/commands.ts';
-import { siteCommands } from './sites/commands.ts';
-import { topicCommands } from './topics/commands.ts';
-import { transactionCommands } from './transactions/commands.ts';
+import { producerCommands } from './producers.ts';
+import { siteCommands } from './sites.ts';
+import { topicCommands } from './topics.ts';
+import { transactionCommands } from './transactions.ts';
 import { aclCommands, userCommands } from './users/commands.ts';
-import { tenantCommands } from './users/tenant-commands.ts';
+import { tenantCommands } from './users/tenants.ts';
 
 const handWritten: CommandTable = {
   cluster: { doc: 'clusters and their brokers', commands: clusterCommands },

@@ -14,11 +14,9 @@ import {
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { localSecurity, securityIn } from '../connect-as.ts';
 import { type OutputForm, Progress, print } from '../output.ts';
-import { doubtNotFound, findAbsence } from './absent-brokers.ts';
-import { explained } from './error-advice.ts';
+import { doubtNotFound, explained, findAbsence, findNearTopic } from './error-advice.ts';
 import type { Invocation } from './invocation.ts';
 import { chooseNameServers, type NameServerOptions } from './name-server-choice.ts';
-import { findNearTopic } from './near-topic.ts';
 import { untilStarted } from './starting-pods.ts';
 import { PERIOD_MS, type Screen, watch } from './watching.ts';
 

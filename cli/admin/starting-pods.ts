@@ -6,7 +6,7 @@
 import { CommandError } from '../../command/mod.ts';
 import { clustersOf, findSupervisor, type StateFolder } from '../../local/mod.ts';
 import { type Clock, sleep } from '../../runtime/mod.ts';
-import type { TargetCluster } from './absent-brokers.ts';
+import type { TargetCluster } from './error-advice.ts';
 
 const WAIT_MAX_MS = 3000;
 const POLL_MS = 50;

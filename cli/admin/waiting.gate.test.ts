@@ -6,8 +6,8 @@ import { parseOffsetMessageId } from '../../protocol/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
 import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
 import { withAdminWorld } from '../../test/fakes/admin-world.ts';
-import { changeConfig } from './brokers/settings.ts';
-import { countDelayed, listDelayed } from './delayed/delayed-messages.ts';
+import { changeConfig } from './brokers.ts';
+import { countDelayed, listDelayed } from './delayed.ts';
 import { doctor } from './doctor.ts';
 import { listMessages } from './messages/list.ts';
 import {
@@ -15,7 +15,7 @@ import {
   countTransactions,
   decideTransactions,
   listTransactions,
-} from './transactions/open-transactions.ts';
+} from './transactions.ts';
 
 test('transactions are open until their producer ends them', () =>
   withAdminWorld(1, async (it) => {

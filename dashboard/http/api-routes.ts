@@ -6,8 +6,7 @@ import type { Clock, Runtime } from '../../runtime/mod.ts';
 import { ApiError, apiErrorOf } from '../api/api-error.ts';
 import type { Audit } from '../login/audit.ts';
 import type { Person } from '../login/person.ts';
-import { authorize } from '../routes/authorize.ts';
-import type { Call, CallOf, Download, Route } from '../routes/route.ts';
+import { authorize, type Call, type CallOf, type Download, type Route } from '../routes/route.ts';
 import { BodyDownloads } from './body-downloads.ts';
 import type { Gate } from './gate.ts';
 

@@ -5,9 +5,8 @@ import * as answers from '../api/answers/clients.ts';
 import { groupRow, pageOf } from '../api/answers/cluster.ts';
 import { nameOfObject } from '../state/managed.ts';
 import { GROUP_COLUMNS } from '../state/snapshot.ts';
-import { pageFields, pageQueryOf } from './paging.ts';
+import { pageFields, pageQueryOf, visibleGroups } from './lists.ts';
 import { type Route, route } from './route.ts';
-import { visibleGroups } from './visible-rows.ts';
 
 const SELECTIONS = {
   all: () => true,

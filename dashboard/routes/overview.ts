@@ -5,8 +5,8 @@ import type * as answers from '../api/answers/cluster.ts';
 import type { Grant, Person } from '../login/person.ts';
 import { type ClusterState, ratesOf } from '../state/collector.ts';
 import { totalsOf } from '../state/tenant-totals.ts';
+import { visibleTopic } from './lists.ts';
 import type { Call } from './route.ts';
-import { visibleTopic } from './visible-rows.ts';
 
 const TOP_ROWS = 8;
 /** A group counts as up to date if its oldest waiting message is younger than this. */

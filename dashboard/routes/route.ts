@@ -2,10 +2,10 @@
  * Each route of the HTTP API is a row in a table: its path, the required role, the schemas of its input
  * and answer, and a function. The server's checks and the OpenAPI document are derived from these rows.
  */
-
 import type { TObject, TSchema } from 'typebox';
 import type { Connection, Gap } from '../../admin/mod.ts';
 import type { Shape } from '../../admin/shapes/mod.ts';
+import { ApiError } from '../api/api-error.ts';
 import type { Role, TopicUse } from '../api/roles.ts';
 import type { DashboardConfig } from '../config.ts';
 import type { AuditEvent } from '../login/audit.ts';
@@ -85,4 +85,27 @@ export function gapsOf({ collector, connection }: Call): readonly Gap[] {
 
 export function pathFieldsOf({ path }: Pick<Route, 'path'>): string[] {
   return Array.from(path.matchAll(/:(\w+)/g), ([, name = '']) => name);
+}
+
+export function authorize(
+  person: Person,
+  {
+    role,
+    isClusterWide,
+    isForTenants,
+    granted,
+  }: Pick<Route, 'role' | 'isClusterWide' | 'isForTenants' | 'granted'>,
+  input: Readonly<Record<string, unknown>>,
+): void {
+  if (!person.has(role)) throw new ApiError('Forbidden', `This needs the role ${role}`);
+  const isOfTenant = isForTenants === true && person.tenantsOf(role).length > 0;
+  if (isClusterWide === true && !isOfTenant && !person.hasEverywhere(role)) {
+    throw new ApiError('Forbidden', `This needs the role ${role} for all names`);
+  }
+  const uses = { topic: granted, group: undefined, liteParent: 'Sub' } as const;
+  for (const [field, use] of Object.entries(uses)) {
+    const name = input[field];
+    if (typeof name !== 'string' || person.mayUse(role, name, use)) continue;
+    throw new ApiError('Forbidden', `This needs the role ${role} for the ${field} "${name}"`);
+  }
 }

@@ -8,9 +8,8 @@ import { ApiError } from '../api/api-error.ts';
 import { nameOfObject } from '../state/managed.ts';
 import { gather, liveMasters } from '../state/masters.ts';
 import { TOPIC_COLUMNS } from '../state/snapshot.ts';
-import { pageFields, pageQueryOf } from './paging.ts';
+import { pageFields, pageQueryOf, visibleGroups, visibleTopic } from './lists.ts';
 import { type Call, type Route, route } from './route.ts';
-import { visibleGroups, visibleTopic } from './visible-rows.ts';
 
 const ROWS_MAX = 500;
 

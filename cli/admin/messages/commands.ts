@@ -18,12 +18,11 @@ import {
   option,
   word,
 } from '../command-table.ts';
-import { readBody } from './body-input.ts';
 import { consume } from './consume.ts';
 import { listMessages } from './list.ts';
 import { redeliverMessage } from './redeliver.ts';
 import { queryMessages, viewMessage } from './search.ts';
-import { send } from './send.ts';
+import { readBody, send } from './send.ts';
 import { traceMessage } from './trace.ts';
 import { trackMessage } from './track.ts';
 

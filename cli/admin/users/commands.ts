@@ -8,9 +8,8 @@ import {
   flag,
   word,
 } from '../command-table.ts';
-import { showOwnLimits } from './own-limits.ts';
 import { exportUsers, importUsers } from './take-over.ts';
-import { check, forgetGroup, showRules, showUsers } from './users.ts';
+import { check, forgetGroup, showOwnLimits, showRules, showUsers } from './users.ts';
 
 const user = argument('<user>', 'its name, which clients call their access key');
 const cluster = word('-c, --cluster <cluster>', 'only the brokers of this cluster');

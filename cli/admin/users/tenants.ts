@@ -1,14 +1,75 @@
 /** `gantry admin tenant …`. */
-
 import * as admin from '../../../admin/mod.ts';
 import type { Columns } from '../../../admin/operations/mod.ts';
 import { CommandError } from '../../../command/mod.ts';
-import { DEFAULT_USERS_MAX, type Grant } from '../../../protocol/bodies/mod.ts';
+import { DEFAULT_USERS_MAX, type Grant, TENANT_LIMIT_NAMES } from '../../../protocol/bodies/mod.ts';
 import { jsonText, rowsText } from '../../table.ts';
-import type { Consent } from '../command-table.ts';
+import { namedLimit, oneMore, wholeNumber } from '../arguments.ts';
+import {
+  argument,
+  type CommandTable,
+  type Consent,
+  command,
+  option,
+  word,
+} from '../command-table.ts';
 import type { Invocation } from '../invocation.ts';
-import { useText } from './own-limits.ts';
-import { onAll, type Selection, showLimits, withMasters } from './users.ts';
+import { onAll, type Selection, showLimits, useText, withMasters } from './users.ts';
+
+const tenant = argument('<tenant>', 'its name');
+const cluster = word('-c, --cluster <cluster>', 'only the brokers of this cluster');
+const settings = {
+  cluster,
+  prefix: option(
+    '--prefix <prefix>',
+    'it owns the names that start with this; repeat the option for more. Replaces all its prefixes; a new tenant has NAME%',
+    oneMore,
+  ),
+  limit: option(
+    '--limit <name=limit>',
+    `a limit, or 0 for none; repeat the option for more: ${TENANT_LIMIT_NAMES.join(', ')}`,
+    namedLimit(TENANT_LIMIT_NAMES),
+  ),
+  weight: option(
+    '--weight <n>',
+    'its share of a busy broker; a new tenant has 1',
+    wholeNumber(1, 100),
+  ),
+};
+
+export const tenantCommands: CommandTable = {
+  list: command({
+    doc: 'show the tenants',
+    options: { cluster },
+    run: showTenants,
+  }),
+  describe: command({
+    doc: 'show the use, limits and grants of a tenant',
+    arguments: { tenant },
+    options: { cluster },
+    run: describe,
+  }),
+  create: command({
+    doc: 'create a tenant',
+    arguments: { tenant },
+    options: settings,
+    run: create,
+  }),
+  update: command({
+    doc: 'change a tenant; what is left out stays',
+    arguments: { tenant },
+    options: settings,
+    asks: true,
+    run: update,
+  }),
+  delete: command({
+    doc: 'delete a tenant that has no users; its topics and groups stay',
+    arguments: { tenant },
+    options: { cluster },
+    asks: true,
+    run: remove,
+  }),
+};
 
 interface TenantOptions extends Selection {
   readonly tenant: string;

@@ -1,7 +1,8 @@
 /** `gantry admin user …` and `gantry admin acl …`. */
 import * as admin from '../../../admin/mod.ts';
 import { type Columns, showYesOrNo } from '../../../admin/operations/mod.ts';
-import { rowsText } from '../../table.ts';
+import { TENANT_LIMIT_NAMES } from '../../../protocol/bodies/mod.ts';
+import { jsonText, rowsText } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
 
@@ -107,4 +108,35 @@ export function onAll(
   return withMasters(invocation, selection, (masters) =>
     admin.changeUsers(masters, (address) => change(masters.direct, address)),
   );
+}
+
+const ownColumns: Columns<admin.OwnLimitsRow> = {
+  USER: ({ user }) => user,
+  'QUOTA ON EACH BROKER': ({ quota }) => showLimits(quota),
+  TENANT: ({ tenant }) => tenant?.name ?? '-',
+  PREFIXES: ({ tenant }) => tenant?.prefixes.join(',') ?? '-',
+  BROKERS: ({ brokers }) => brokers.join(','),
+};
+
+export async function showOwnLimits(invocation: Invocation, selection: Selection): Promise<void> {
+  const { form } = invocation;
+  const rows = await withMasters(invocation, selection, admin.listOwnLimits);
+  if (form === 'json') return invocation.print(jsonText(rows));
+  const tables = rows.flatMap((row) => [
+    rowsText(form, [row], ownColumns),
+    ...(row.tenant === undefined ? [] : [useText(invocation, row.tenant)]),
+  ]);
+  invocation.print(tables.join('\n\n'));
+}
+
+export function useText(
+  { form }: Invocation,
+  { limits, use }: Pick<admin.TenantRow, 'limits' | 'use'>,
+): string {
+  const rows = TENANT_LIMIT_NAMES.map((name) => ({ name }));
+  return rowsText(form, rows, {
+    WHAT: ({ name }) => name,
+    USE: ({ name }) => String(use[name] ?? 0),
+    LIMIT: ({ name }) => String(limits[name] ?? 'not set'),
+  });
 }

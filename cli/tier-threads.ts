@@ -21,7 +21,8 @@ type Job = { readonly upload: UploadJob } | { readonly read: ReadJob };
 export type Order = (Job & { readonly id: number }) | 'fast' | 'slow' | 'stop';
 
 export function tierThreads(clock: Clock, settings: BucketSettings): TierThreads {
-  const [uploader, reader] = [new Thread(clock, settings), new Thread(clock, settings)];
+  const uploader = new Thread(clock, settings);
+  const reader = new Thread(clock, settings);
   return {
     read: (read, signal) => reader.run({ read }, signal, () => false),
     upload: (upload, signal, isUrgent) => uploader.run({ upload }, signal, isUrgent),
@@ -45,7 +46,8 @@ class Thread {
 
   async run<Outcome>(job: Job, signal: AbortSignal, isUrgent: () => boolean): Promise<Outcome> {
     signal.throwIfAborted();
-    const [id, outcome] = [++this.#lastId, Promise.withResolvers<unknown>()];
+    const id = ++this.#lastId;
+    const outcome = Promise.withResolvers<unknown>();
     this.#idle?.cancel();
     this.#jobs.set(id, { ...outcome, isUrgent });
     (this.#worker ??= this.#start()).ref();

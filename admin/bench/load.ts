@@ -91,7 +91,8 @@ async function sendAndRead(run: Run): Promise<LoadResult> {
   connection.onProgress(`Sending to ${topic}`);
   const sends = await sendAll(run);
   connection.onProgress('Reading the rest');
-  let [count, sinceMs] = [-1, 0];
+  let count = -1;
+  let sinceMs = 0;
   while (deliveries.count < sends.sent && !signal.aborted) {
     if (deliveries.count > count) [count, sinceMs] = [deliveries.count, clock.monotonicMs()];
     if (clock.monotonicMs() - sinceMs >= SILENCE_MS) break;

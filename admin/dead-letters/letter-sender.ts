@@ -118,7 +118,8 @@ export class LetterSender {
   async #check(resend: Resend, origins: OriginCheck): Promise<void> {
     const { masters, producer } = this.#parts;
     const { letter } = resend;
-    const [key, topic] = [originalKeyOf(letter), originOf(letter)];
+    const key = originalKeyOf(letter);
+    const topic = originOf(letter);
     if ((key !== undefined && this.#originals.has(key)) || (await isResent(masters, letter))) {
       if (key !== undefined) this.#originals.add(key);
       resend.result = { ...subjectOf(letter), outcome: 'skipped' };

@@ -56,7 +56,8 @@ export class OriginCheck {
    * to be missing, because the original expires before its dead letter.
    */
   async #findDoubt(letter: ReceivedMessage): Promise<string | undefined> {
-    const [masters, topic] = [this.#masters, originOf(letter)];
+    const masters = this.#masters;
+    const topic = originOf(letter);
     const group = letter.topic.slice(deadLetterTopic('').length);
     const readers = await askOnce(this.#readers, topic, () => readGroupsOf(masters, topic));
     if (!readers.includes(group)) return `group "${group}" does not consume that topic`;

@@ -123,7 +123,8 @@ export async function* applyResend(
 /** Batches begin with one letter and double, so that a caller who stops early has sent few. */
 async function* readBatches(masters: Masters, preview: ResendPreview, signal?: AbortSignal) {
   const newBatch = () => ({ letters: [] as ReceivedMessage[], taken: new Set<string>(), bytes: 0 });
-  let [batch, lettersMax] = [newBatch(), 1];
+  let batch = newBatch();
+  let lettersMax = 1;
   for await (const stored of readLetters(masters, preview)) {
     if (signal?.aborted === true) return;
     if (preview.topic !== undefined && preview.topic !== originOf(stored)) continue;
@@ -162,7 +163,8 @@ async function* readLetters(
     yield* masters.inspector.messages(masters.addressOf(letter), letter, range);
   }
   for (const { period, queue, ...range } of ranges) {
-    const [fromMs, toMs] = [period.from?.getTime() ?? 0, period.to?.getTime() ?? Infinity];
+    const fromMs = period.from?.getTime() ?? 0;
+    const toMs = period.to?.getTime() ?? Infinity;
     for await (const letter of masters.inspector.messages(masters.addressOf(queue), queue, range)) {
       const givenUpMs = givenUpMsOf(letter);
       if (givenUpMs >= fromMs && givenUpMs < toMs) yield letter;

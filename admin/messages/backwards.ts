@@ -12,7 +12,8 @@ export async function readBackwards<T extends { readonly queueOffset: number }>(
   read: (range: OffsetRange) => Promise<readonly T[]>,
 ): Promise<T[]> {
   let found: T[] = [];
-  let [to, width] = [end, count];
+  let to = end;
+  let width = count;
   while (found.length < count && to > start) {
     const from = Math.max(start, to - width);
     const all = await read({ from, to, count: count + 1 });

@@ -90,7 +90,8 @@ export async function discardLoss({ direct }: Connection, loss: Loss): Promise<v
 }
 
 async function resendPages({ direct, onProgress }: Connection, loss: Loss, recalls: boolean) {
-  const [counts, problems] = [{} as Record<string, number>, new Set<string>()];
+  const counts: Record<string, number> = {};
+  const problems = new Set<string>();
   for (let offset = loss.from; offset < loss.end;) {
     onProgress(`Resending ${loss.brokerName}: ${loss.end - offset} bytes left`);
     const page = await direct.site.resendLost(loss.address, { ...loss, offset, recalls });

@@ -123,7 +123,8 @@ function findInSync(
 function replicaOf(broker: WatchedBroker, { master, inSync }: Roles): Replica {
   const { address, error, isInRoutes } = broker;
   const info = broker.figures;
-  const [figures, tier] = [figuresOf(info), findTierFacts(info)];
+  const figures = figuresOf(info);
+  const tier = findTierFacts(info);
   return {
     address,
     error,
@@ -185,7 +186,8 @@ function stateOf(broker: WatchedBroker, isMaster: boolean): BrokerState {
 
 function behindBytes(broker: WatchedBroker, master: WatchedBroker | undefined): number | null {
   if (broker === master) return 0;
-  const [own, wanted] = [broker.logEnd, master?.error === null ? master.logEnd : undefined];
+  const own = broker.logEnd;
+  const wanted = master?.error === null ? master.logEnd : undefined;
   if (own === undefined || wanted === undefined) return null;
   const isComparable = Math.abs(own.atMs - wanted.atMs) <= SAME_TIME_MS;
   return isComparable ? Math.max(0, wanted.offset - own.offset) : null;

@@ -57,7 +57,8 @@ async function withLiteLags(
   const nowMs = runtime.clock.wallMs();
   return rows.map((row) => {
     const [group, topics, members, isEnabled, lag, , outPerSecond] = row;
-    const [parent, lite] = [parentOf(group), lags.get(group)];
+    const parent = parentOf(group);
+    const lite = lags.get(group);
     if (parent === undefined) return row;
     const sum = lite === undefined ? null : lite.lag + (lag ?? 0);
     const lagMs = lite?.oldestTimestamp && !lag ? Math.max(0, nowMs - lite.oldestTimestamp) : null;

@@ -69,7 +69,8 @@ export async function readUndecided(
       if (offset !== '') endedOffsets.add(Number(offset));
     }
   });
-  const [open, givenUp] = [new Map<string, HalfMessage>(), new Map<string, HalfMessage>()];
+  const open = new Map<string, HalfMessage>();
+  const givenUp = new Map<string, HalfMessage>();
   const halves = await scan(connection, master, HALF_TOPIC, (stored) => {
     const half = halfMessage(stored);
     const send = `${half.topic} ${half.messageId} ${half.bornTimestamp}`;

@@ -222,7 +222,8 @@ export function findRemovals({ brokers, timestamp }: Evidence): Cause[] {
     .toSorted((left, right) => right.lastMs - left.lastMs);
   const alike = [...Map.groupBy(entries, ({ cause, topic }) => `${topic}@${cause}`).values()];
   return alike.slice(0, LISTED_MAX).flatMap((same) => {
-    const [newest, sum] = [same[0], sumRemoved(same)];
+    const newest = same[0];
+    const sum = sumRemoved(same);
     if (newest === undefined || sum === undefined) return [];
     const removedAgoMs = Math.max(0, timestamp - sum.lastMs);
     return {

@@ -70,7 +70,8 @@ async function redeliver(
   firstError: unknown,
 ): Promise<void> {
   const { handling, session } = member;
-  let [message, error] = [failed, firstError];
+  let message = failed;
+  let error = firstError;
   for (;;) {
     if (error === LEFT) return;
     handling.noteFailure(message, error);

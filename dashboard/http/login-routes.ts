@@ -72,7 +72,8 @@ function addOidcRoutes(server: FastifyInstance, parts: LoginParts, oidc: Oidc): 
     return keep(reply, FAILURE_COOKIE, value).redirect(`${page}#/?login=${outcome}`);
   };
   const fail = (reply: FastifyReply, error: unknown) => {
-    const [reason, client] = [messageOf(error), gate.clientOf(reply.request)];
+    const reason = messageOf(error);
+    const client = gate.clientOf(reply.request);
     log.warn('A login by OIDC has failed', { reason });
     audit.record({ person: null, client, action: 'login', result: 'failed', details: { reason } });
     return sendBack(reply, 'failed', reason);

@@ -48,7 +48,8 @@ async function findAnswer(error: unknown): Promise<string | undefined> {
 function describeCause(cause: unknown): string {
   // Hide two kinds of message: a `SyntaxError` quotes the answer, and a system error names an address.
   if (cause instanceof SyntaxError) return '';
-  const [code, claim] = [textAt(cause, 'code'), textAt(cause, 'claim')];
+  const code = textAt(cause, 'code');
+  const claim = textAt(cause, 'claim');
   if (/^E[A-Z]+$/.test(code)) return code;
   if (UNKNOWN_AUTHORITY.test(code)) {
     return `${code}: set the variable NODE_EXTRA_CA_CERTS to a file with the provider's authority`;

@@ -73,7 +73,8 @@ export class Collector {
   }
 
   get state(): ClusterState {
-    const [topology, snapshot] = [this.#topology, this.#snapshot];
+    const topology = this.#topology;
+    const snapshot = this.#snapshot;
     this.#state ??= {
       topology,
       snapshot,

@@ -59,7 +59,8 @@ export function followCluster(): () => void {
 /** Shows the overview, and updates the session's grants: a tenant's prefixes may have changed. */
 function show(next: Overview): void {
   overview.set(next);
-  const [current, { grants }] = [session.value, next];
+  const current = session.value;
+  const { grants } = next;
   if (current?.person && JSON.stringify(current.person.grants) !== JSON.stringify(grants)) {
     session.set({ ...current, person: { ...current.person, grants } });
   }

@@ -35,7 +35,8 @@ export async function* messages(
   queue: MessageQueue,
   { from, to, count = to - from }: OffsetRange,
 ): AsyncGenerator<ReceivedMessage, void, void> {
-  let [offset, left] = [from, count];
+  let offset = from;
+  let left = count;
   while (offset < to && left > 0) {
     const { pulled, nextOffset } = await pull(broker, queue, {
       offset,

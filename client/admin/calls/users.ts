@@ -28,7 +28,8 @@ export async function createUser(
   settings: UserSettings,
   onWarning?: (text: string) => void,
 ): Promise<void> {
-  const [what, user] = [`create user "${username}"`, { ...settings, username }];
+  const what = `create user "${username}"`;
+  const user = { ...settings, username };
   const { remark } = await broker.send('AUTH_CREATE_USER', what, { username }, user);
   if (remark) onWarning?.(remark);
 }
@@ -39,7 +40,8 @@ export async function updateUser(
   settings: UserSettings,
   onWarning?: (text: string) => void,
 ): Promise<void> {
-  const [what, user] = [`change user "${username}"`, { ...settings, username }];
+  const what = `change user "${username}"`;
+  const user = { ...settings, username };
   const { remark } = await broker.send('AUTH_UPDATE_USER', what, { username }, user);
   if (remark) onWarning?.(remark);
 }
@@ -61,7 +63,8 @@ export async function putRules(
   username: string,
   policies: readonly Policy[],
 ): Promise<void> {
-  const [what, subject] = [`add rules of user "${username}"`, `User:${username}`];
+  const what = `add rules of user "${username}"`;
+  const subject = `User:${username}`;
   await broker.send('AUTH_CREATE_ACL', what, { subject }, { subject, policies });
 }
 

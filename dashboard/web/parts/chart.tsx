@@ -123,7 +123,8 @@ function Line({
   readonly values: Values;
   readonly top: number;
 }) {
-  let [line, area] = ['', ''];
+  let line = '';
+  let area = '';
   for (const [step, value] of values.entries()) {
     if (value === null) continue;
     const point = `${step} ${(100 - (value / top) * 100).toFixed(1)}`;

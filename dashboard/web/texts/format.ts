@@ -53,7 +53,8 @@ export function showTime(timestamp: number, length = 19): string {
 export function showZone(timestamp = Date.now()): string {
   const minutes = -new Date(timestamp).getTimezoneOffset();
   if (minutes === 0) return 'UTC';
-  const [hours, rest] = [Math.floor(Math.abs(minutes) / 60), Math.abs(minutes) % 60];
+  const hours = Math.floor(Math.abs(minutes) / 60);
+  const rest = Math.abs(minutes) % 60;
   return `UTC${minutes < 0 ? '−' : '+'}${hours}${rest === 0 ? '' : `:${rest}`}`;
 }
 

@@ -98,14 +98,6 @@ export function option<T>(
   return { flags, doc, parse: (text, before) => parse(text, before as T | undefined) };
 }
 
-export function choice<T extends string>(
-  flags: string,
-  doc: string,
-  choices: readonly T[],
-): OptionRow<T | undefined> {
-  return { flags, doc, choices };
-}
-
 export function needed<T>(row: OptionRow<T | undefined>): OptionRow<T> {
   return { ...(row as OptionRow<T>), isNeeded: true };
 }

@@ -78,7 +78,7 @@ export const groupCommands: CommandTable = {
   update: FROM_OPERATION,
 };
 
-export const progressColumns: Columns<admin.QueueLag> = {
+const progressColumns: Columns<admin.QueueLag> = {
   TOPIC: ({ topic }) => topic,
   QUEUE: ({ brokerName, queueId }) => `${brokerName}:${queueId}`,
   STORED: ({ brokerOffset }) => String(brokerOffset),
@@ -159,7 +159,7 @@ export async function describeGroup(
 }
 
 /** Escapes the texts, because they contain client ids and filters, which anyone may choose. */
-export function verdictText({ severity, summary, advice }: admin.Finding): string {
+function verdictText({ severity, summary, advice }: admin.Finding): string {
   return `${severity.toUpperCase()}: ${showText(summary)}\n  ${showText(advice)}`;
 }
 

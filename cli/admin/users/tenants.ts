@@ -92,12 +92,12 @@ const grantColumns: Columns<Grant> = {
   ACTIONS: ({ actions }) => actions.join(','),
 };
 
-export async function showTenants(invocation: Invocation, selection: Selection): Promise<void> {
+async function showTenants(invocation: Invocation, selection: Selection): Promise<void> {
   const tenants = await withMasters(invocation, selection, admin.listTenants);
   invocation.print(rowsText(invocation.form, tenants, tenantColumns));
 }
 
-export async function describe(invocation: Invocation, options: TenantOptions): Promise<void> {
+async function describe(invocation: Invocation, options: TenantOptions): Promise<void> {
   const { form } = invocation;
   const tenant = await requireTenant(invocation, options);
   if (form === 'json') return invocation.print(jsonText(tenant));
@@ -111,7 +111,7 @@ export async function describe(invocation: Invocation, options: TenantOptions): 
   invocation.print(tables.join('\n\n'));
 }
 
-export async function create(invocation: Invocation, options: TenantOptions): Promise<void> {
+async function create(invocation: Invocation, options: TenantOptions): Promise<void> {
   const { tenant } = options;
   if (await findTenant(invocation, options)) {
     const advice = `\`${invocation.gantry} admin tenant update ${tenant}\` changes it`;
@@ -120,7 +120,7 @@ export async function create(invocation: Invocation, options: TenantOptions): Pr
   invocation.note(`Created tenant ${tenant} on ${await put(invocation, options)}`);
 }
 
-export async function update(
+async function update(
   invocation: Invocation,
   options: TenantOptions,
   consent: Consent,
@@ -135,7 +135,7 @@ export async function update(
   invocation.note(`Changed tenant ${options.tenant} on ${await put(invocation, options)}`);
 }
 
-export async function remove(
+async function remove(
   invocation: Invocation,
   options: TenantOptions,
   consent: Consent,

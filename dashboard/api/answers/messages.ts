@@ -129,7 +129,7 @@ export const transactionList = object({
   gaps,
 });
 
-export const change = object({
+const change = object({
   name: text,
   before: orNull(text),
   after: orNull(text),

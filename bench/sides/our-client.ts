@@ -4,7 +4,7 @@
  */
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type * as Client from '../../client/package.ts';
+import type * as Client from '../../client/mod.ts';
 import { BENCH_TOPIC } from '../frames.ts';
 import type { Answer } from './load-process.ts';
 

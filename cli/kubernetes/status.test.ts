@@ -10,11 +10,11 @@ const shown = (cluster: LiveCluster, operator: OperatorLiveness = runs): string 
   clusterText(clusterView(cluster, operator), NOW);
 
 test('a cluster that is well takes a line and two tables', () => {
-  expect(shown(live)).toBe(`mq/orders serves: 2 of 2 broker groups take messages, version 0.1.0
+  expect(shown(live)).toBe(`mq/orders serves: 2 of 2 broker groups take messages, version 0.3.0
 
 COMPONENT              PHASE  READY PODS  VERSION
-NameServer/orders      Ready  1 of 1      0.1.0
-BrokerSet/orders-main  Ready  6 of 6      0.1.0
+NameServer/orders      Ready  1 of 1      0.3.0
+BrokerSet/orders-main  Ready  6 of 6      0.3.0
 
 BROKER GROUP   PHASE  MASTER           IN SYNC
 orders-main-0  Ready  orders-main-0-1  3 of 3
@@ -70,7 +70,7 @@ test('what needs a person comes first and whole, then what is under way and what
   };
   expect(
     shown(troubled),
-  ).toContain(`mq/orders SERVES ONLY PARTLY (Degraded): 1 of 2 broker groups take messages, version 0.1.0
+  ).toContain(`mq/orders SERVES ONLY PARTLY (Degraded): 1 of 2 broker groups take messages, version 0.3.0
 
 Needs a person:
   BrokerSet/orders-main: claim data-orders-main-0-0 is lost

@@ -1,9 +1,8 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { INVALID_TIMEOUT, parseTimeoutMs } from './deadlines.ts';
 import { hpackString, integer } from './fixtures/wire.ts';
 import { ConnectionError, ERROR } from './frames.ts';
-import { HeaderDecoder } from './header-decoder.ts';
+import { HeaderDecoder, INVALID_TIMEOUT, parseTimeoutMs } from './header-decoder.ts';
 import { HeaderNames } from './header-names.ts';
 
 function decoderOf(...wanted: string[]) {

@@ -1,8 +1,7 @@
 /** Interprets a decoded header block as a gRPC call or a plain HTTP request, or refuses it. */
 import { GRPC_STATUS } from './call.ts';
-import { INVALID_TIMEOUT } from './deadlines.ts';
 import { HEADER_LIST_BYTES_MAX } from './frames.ts';
-import { HeaderDecoder } from './header-decoder.ts';
+import { HeaderDecoder, INVALID_TIMEOUT } from './header-decoder.ts';
 import { type HeaderNames, SLOT } from './header-names.ts';
 import type { RequestHead } from './http-call.ts';
 import { refusalHeaders } from './response-headers.ts';

@@ -76,7 +76,7 @@ export const targets: Readonly<Record<string, Target>> = {
   },
   hpack: {
     load: () => import('./targets/hpack.ts'),
-    sources: ['grpc/header-', 'grpc/huffman.ts', 'grpc/request-headers.ts', 'grpc/deadlines.ts'],
+    sources: ['grpc/header-', 'grpc/huffman.ts', 'grpc/request-headers.ts'],
   },
   protobuf: {
     load: () => import('./targets/protobuf.ts'),

@@ -1,20 +1,11 @@
 /** The inputs (events and facts) and outputs (effects) of the state machine in `core.ts`. */
-import type { RemotingClient } from '../../remoting/mod.ts';
-import type { Address, Connection, ConnectionEvents } from '../../runtime/mod.ts';
+import type { Address } from '../../runtime/mod.ts';
 import type { Quorum, Reports } from './quorum.ts';
-import type { FetchCompacted } from './repair/compacted-copy.ts';
 
 /** A master's address for clients and, if already known, the address of its replication port. */
 export interface Master {
   readonly address: Address;
   readonly log?: Address | undefined;
-  readonly path?: SitePath;
-}
-
-export interface SitePath {
-  readonly client: RemotingClient;
-  readonly dial: (address: Address, events: ConnectionEvents) => Promise<Connection>;
-  readonly fetchCompacted: FetchCompacted;
 }
 
 /** Another broker of the group. It can become the master if it is in sync. */

@@ -3,10 +3,9 @@
  * connection, the slave compares the two logs and does what `log-fit.ts` decides. Then it fetches the
  * data that the master's log no longer has.
  */
-import { generationOf } from '../../protocol/bodies/mod.ts';
 import type { LogState } from '../../protocol/mod.ts';
 import { brokerRequests, responseCodes } from '../../protocol/mod.ts';
-import { RemoteRefusal, RemotingClient, withinGroup } from '../../remoting/mod.ts';
+import { RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';
 import {
   type Address,
   assert,
@@ -18,7 +17,7 @@ import {
   sleep,
   type Timer,
 } from '../../runtime/mod.ts';
-import type { Master, SitePath } from './core-events.ts';
+import type { Master } from './core-events.ts';
 import type { LogHistory } from './epochs.ts';
 import { type LinkParts, PULSE_MS } from './link.ts';
 import { askForHistory } from './log-comparison.ts';
@@ -33,14 +32,12 @@ import {
 } from './log-fit.ts';
 import { MasterLink } from './master-link.ts';
 import { askForFacts, withoutAnswer } from './members.ts';
-import { isOtherLog } from './other-log.ts';
-import { describeLog, findTimeAt } from './own-log.ts';
-import { TABLE_BYTES_MAX } from './polling/master-tables.ts';
+import { describeLog } from './own-log.ts';
 import { MetadataCopy } from './polling/metadata-copy.ts';
 import { refuse } from './protocols.ts';
 import { copyCompacted } from './repair/compacted-copy.ts';
-import { replicaDialer } from './replica-gate.ts';
 import type { ReplicaState } from './state/replica-state.ts';
+import { GroupUpstream, type Upstream } from './upstream.ts';
 
 /** Timeout of PREPARE_REPLICA. A master with large tables needs some seconds for a snapshot. */
 const PREPARE_MS = 10_000;
@@ -51,6 +48,7 @@ const REFUSED_RETRY_MS = 10_000;
 
 export class Follower {
   link: MasterLink | undefined;
+  /** For requests to brokers of this group, with large answers. */
   readonly client: RemotingClient;
   /** Copies the metadata from a master that keeps no journal. */
   readonly metadataCopy: MetadataCopy;
@@ -78,10 +76,10 @@ export class Follower {
   keepTail = (_from: number): string | undefined => undefined;
   readonly #parts: LinkParts;
   readonly #state: ReplicaState;
-  readonly #dial: ReturnType<typeof replicaDialer>;
+  readonly #group: Upstream;
   readonly #refusals: SampledWarning;
   #logAddress: Address | undefined;
-  #path: SitePath | undefined;
+  #upstream: Upstream;
   /** Runs while this broker is a slave. */
   #timer: Timer | undefined;
   /** Counts calls of `reconnect`. Async work from an earlier call must not change anything. */
@@ -98,14 +96,15 @@ export class Follower {
   #minOffsetAtSnapshot = 0;
 
   constructor(parts: LinkParts, state: ReplicaState) {
-    const { config, runtime, store } = parts;
+    const { runtime, store } = parts;
     const { clock, log } = runtime;
     this.#parts = parts;
     this.#state = state;
-    this.#dial = replicaDialer(parts);
+    this.#group = new GroupUpstream(parts, state, (answer) => this.onPrepared(answer));
+    this.#upstream = this.#group;
     this.#refusals = new SampledWarning(runtime, 'The master refuses this replica');
-    const inGroup = withinGroup(runtime, config);
-    const client = (this.client = new RemotingClient(inGroup, { frameBytesMax: TABLE_BYTES_MAX }));
+    const { client } = this.#group;
+    this.client = client;
     const tables = () => parts.journal().tables;
     const followsLog = (): boolean => this.link !== undefined;
     this.metadataCopy = new MetadataCopy({ clock, log, client, store, tables, followsLog });
@@ -180,11 +179,16 @@ export class Follower {
   }
 
   /** Follows an elected master. Reconnects even to the same address, because the epoch may be new. */
-  followElected(master: Master | undefined, epoch: number, ownId: number): void {
+  followElected(
+    master: Master | undefined,
+    epoch: number,
+    ownId: number,
+    upstream = this.#group,
+  ): void {
     if (!this.follow(master?.address)) this.#parts.journal().onOtherMaster();
     this.#role = { epoch, ownId };
     this.#logAddress = master?.log;
-    this.#path = master?.path;
+    this.#upstream = upstream;
     this.reconnect();
   }
 
@@ -256,15 +260,15 @@ export class Follower {
     const link = new MasterLink(this.#parts, formatAddress(address), {
       onHistory: (history) => this.#onHandshake(history),
       onEpoch: (epoch, start) => {
-        if (this.#path && epoch > this.#role.epoch) refuse('its site is in a later generation');
+        this.#upstream.requireEpoch?.(epoch, this.#role.epoch);
         this.#state.epochs.begin(epoch, start);
       },
       // Only note the offset. `MasterLink` commits the store after its report at the end of the turn.
       onConfirmed: (offset) => {
-        if (this.#path === undefined) this.confirmedByMaster = offset;
+        if (!this.#upstream.isOtherSite) this.confirmedByMaster = offset;
       },
     });
-    const connection = await this.#connect(address, link);
+    const connection = await this.#upstream.dial(address, link, this.answer);
     if (isWanted()) {
       this.link = link;
       const isGantry = this.answer.minOffset !== undefined;
@@ -274,10 +278,6 @@ export class Follower {
     // RocketMQ's masters with configured roles refuse a replica by sending nothing.
     const canSayNo = this.#parts.logKind.protocol.hasEpochs || this.answer.minOffset !== undefined;
     return link.outcome ?? (canSayNo ? undefined : 'refused');
-  }
-
-  #connect(address: Address, link: MasterLink) {
-    return this.#path?.dial(address, link) ?? this.#dial(address, link, this.answer);
   }
 
   #onFailure(error: unknown): undefined {
@@ -294,11 +294,12 @@ export class Follower {
     const prepared = await this.#askMaster(master, false);
     if (!isWanted()) return false;
     this.answer = prepared ?? {};
-    if (this.#path === undefined) this.onPrepared(this.answer);
+    this.#upstream.onPrepared?.(this.answer);
     if (this.answer.hasCompacted !== true) store.compactedTransfer.takenFor = undefined;
     if (prepared === undefined) journal().switchOff();
     this.metadataCopy.follow(prepared === undefined ? master : undefined);
-    const found = await this.#verify(master, { ...prepared, ...(await this.#compare(master)) });
+    const compared = { ...prepared, ...(await this.#compare(master)) };
+    const found = await this.#upstream.verify(master, compared);
     if (!isWanted() || this.#isOtherTerm(found)) return false;
     if (offersLostTail(this.#ownLog, found)) {
       throw new NetworkError('Refused', 'The master has not cut its lost messages yet');
@@ -319,12 +320,6 @@ export class Follower {
     const overlaps = store.writtenEnd > Math.max(store.minOffset, this.answer.minOffset ?? 0);
     const found: MasterLog = overlaps ? await logKind.compare(readers, master, epochs) : {};
     return { ...found, history: found.history ?? (await askForHistory(readers, master)) };
-  }
-
-  async #verify(master: Address, found: MasterLog): Promise<MasterLog> {
-    if (this.#path === undefined) return found;
-    const readers = { client: this.#client, store: this.#parts.store };
-    return { ...found, isOtherLog: await isOtherLog(readers, master, this.#ownLog, found) };
   }
 
   #isOtherTerm({ history }: MasterLog): boolean {
@@ -361,60 +356,35 @@ export class Follower {
   get #losses(): Pick<MasterLog, 'cutOffset' | 'hasSites' | 'lossEpoch'> {
     const { cutOffset, lossEpoch } = this.answer;
     if (lossEpoch === undefined) return { lossEpoch: this.lossEpoch };
-    const ofControllers = this.#path ? 0 : (this.lossEpoch ?? Number.POSITIVE_INFINITY);
-    return { cutOffset, hasSites: true, lossEpoch: Math.max(lossEpoch, ofControllers) };
+    const chosen = this.#upstream.chooseLossEpoch(lossEpoch, this.lossEpoch);
+    return { cutOffset, hasSites: true, lossEpoch: chosen };
   }
 
   /** Cuts or clears the log. If that has to wait, returns the reason. */
-  #giveUp(fit: Exclude<Fit, { kind: 'follow' }>, master: MasterLog): string | undefined {
+  #giveUp(fit: Exclude<Fit, { kind: 'follow' }>, { history }: MasterLog): string | undefined {
+    const { answer } = this;
     const { minOffset, writtenEnd: end } = this.#parts.store;
     const fork = fit.saveFrom ?? (fit.kind === 'cut' ? fit.at : end);
     const from = Math.max(fork, minOffset);
     // `gantry-cut/` can take only what is on the disk.
-    const hasLeftDisk = fork < minOffset && this.answer.isStandby !== true;
+    const hasLeftDisk = fork < minOffset && answer.isStandby !== true;
     const isSaved = fit.saveFrom !== undefined && from < end;
-    const isLost = isSaved && (hasLeftDisk || this.#yieldsToSite(master, from));
+    const difference = { from, answer, history, ownEpoch: this.#role.epoch };
+    const isLost = isSaved && (hasLeftDisk || this.#upstream.yieldsToSite(difference));
     const obstacle = isLost ? this.keepTail(fork) : undefined;
     if (obstacle !== undefined) return obstacle;
-    if (this.#path) this.cutOffset = fork;
+    if (this.#upstream.isOtherSite) this.cutOffset = fork;
     const saveFrom = isLost ? end : from;
     if (fit.kind === 'cut') this.cutAt(fit.at, saveFrom);
     else this.#clear(fit.reason, saveFrom);
     return undefined;
   }
 
-  /** Whether the logs differ because of the other site, and not because of a local election. */
-  #yieldsToSite({ history }: MasterLog, from: number): boolean {
-    const { cutOffset, isStandby } = this.answer;
-    const own = generationOf(this.#state.epochs.last?.epoch ?? 0);
-    if (this.#path !== undefined) return true;
-    // If the logs still agree after `cutOffset`, both are copies of the primary's log.
-    const { minOffset } = this.#parts.store;
-    if (cutOffset !== undefined && from <= Math.max(cutOffset, minOffset)) return true;
-    // `cutOffset` may be stale, so check the generation too. One site's are even, the other's odd.
-    if (isStandby === true && own % 2 === generationOf(this.#role.epoch) % 2) return true;
-    return generationOf(history?.epochs.at(-1)?.epoch ?? 0) > own;
-  }
-
-  /**
-   * Records which messages expired at the primary before this standby copied them. Only the standby's
-   * elected broker can detect this gap. That broker reports the gap to its replicas.
-   */
-  #noteMissed(): void {
-    const { runtime, store } = this.#parts;
-    const { minOffset = 0, minOffsetMs = 0 } = this.answer;
-    if (this.#path === undefined || minOffset <= store.writtenEnd) return;
-    const fromMs = findTimeAt(store, store.rawLog.lastRecord()) ?? 0;
-    const missed = { fromMs, untilMs: minOffsetMs, bytes: minOffset - store.writtenEnd };
-    runtime.log.warn('Messages have expired at the primary before this broker copied them', missed);
-    this.#state.note({ missed });
-  }
-
   #clear(reason: string, saveFrom: number): void {
     const { runtime, store } = this.#parts;
     const savedAs = saveFrom < store.writtenEnd ? store.rawLog.saveTail(saveFrom) : undefined;
     const facts = { reason, logEnd: store.writtenEnd, savedAs };
-    this.#noteMissed();
+    this.#upstream.beforeClear?.(this.answer);
     runtime.log.warn("Removed this replica's log: copying that of the master", facts);
     this.noteLostTables();
     store.clear();
@@ -428,21 +398,21 @@ export class Follower {
   }
 
   get #client(): RemotingClient {
-    return this.#path?.client ?? this.client;
+    return this.#upstream.client;
   }
 
   /** Fetches the tables and compacted messages that the master's log no longer has. */
   async #catchUp(master: Address, prepared: Prepared, isFollowed: () => boolean): Promise<void> {
     const { journal, runtime, store } = this.#parts;
     // At a standby, the elected broker may be far behind, so its replicas may lack the tables.
-    const isAtStandby = this.#path !== undefined || prepared.isStandby === true;
+    const isAtStandby = this.#upstream.isOtherSite || prepared.isStandby === true;
     if (store.writtenEnd === 0 && (isAtStandby || (prepared.minOffset ?? 0) > 0)) {
       this.noteLostTables();
       // The snapshot may have expired before this replica could connect.
       if (prepared.minOffset !== this.#minOffsetAtSnapshot) journal().forgetSnapshot();
     }
     if (prepared.hasCompacted === true) {
-      const [client, fetch] = [this.#client, this.#path?.fetchCompacted];
+      const { client, fetchCompacted: fetch } = this.#upstream;
       await copyCompacted({ client, fetch, address: master, isFollowed }, store, runtime.log);
     }
     const mustAsk = journal().needsSnapshot && prepared.snapshotEnd === undefined;
@@ -464,7 +434,7 @@ export class Follower {
   /** Sends PREPARE_REPLICA. Resolves with undefined if the master keeps no journal. */
   async #askMaster(master: Address, needsSnapshot: boolean): Promise<Prepared | undefined> {
     const { brokerName, mappedFileSizeCommitLog, timerPrecisionMs } = this.#parts.config;
-    const isOtherSite = this.#path && true;
+    const isOtherSite = this.#upstream.isOtherSite || undefined;
     try {
       const { code, header } = await this.#client.request(master, brokerRequests.PREPARE_REPLICA, {
         header: {

@@ -125,6 +125,10 @@ export class Replication<Source extends Elections = Elections> {
     this.state.note({});
   }
 
+  get parts(): LinkParts {
+    return this.#parts;
+  }
+
   readonly isStopped = (): boolean => this.atStop === undefined;
 
   readonly every = (periodMs: number, run: () => void): void => {

@@ -12,9 +12,9 @@ import {
   sleep,
   type Timer,
 } from '../../../runtime/mod.ts';
-import type { SitePath } from '../../replication/core-events.ts';
 import { reasonOf } from '../../replication/link.ts';
 import type { Replication } from '../../replication/replication.ts';
+import type { SitePath } from '../../replication/upstream.ts';
 import { LinkLimit } from './link-limit.ts';
 
 /** Maximum number of copied bytes that the standby's replicas have not confirmed yet. */

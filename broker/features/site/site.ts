@@ -15,6 +15,7 @@ import { RemotingClient } from '../../../remoting/mod.ts';
 import { formatAddress, SampledWarning, sleep } from '../../../runtime/mod.ts';
 import { adoptMissed } from '../../replication/missed-log.ts';
 import type { Replication } from '../../replication/replication.ts';
+import { SiteUpstream } from '../../replication/upstream.ts';
 import { LogStream, UNLIMITED_MS } from './log-stream.ts';
 import { LostTails } from './lost/lost-tails.ts';
 import { type Contact, OtherSite } from './other-site.ts';
@@ -54,6 +55,7 @@ export class Site {
   askForGeneration = (): Promise<number> => Promise.resolve(0);
   readonly #replication: Replication;
   readonly #stream: LogStream;
+  readonly #upstream: SiteUpstream;
   readonly #warning: SampledWarning;
   /** One client per purpose, so that each has its own connections. Empty with only one site. */
   readonly #clients: Partial<Record<'reports' | 'requests' | 'log', RemotingClient>> = {};
@@ -71,6 +73,7 @@ export class Site {
     this.#replication = replication;
     this.recoveryPoint = new RecoveryPoint(replication);
     this.#stream = new LogStream(replication, (use) => this.#client(use));
+    this.#upstream = new SiteUpstream(replication.parts, replication.state, this.#stream);
     this.#warning = new SampledWarning(runtime, 'The two sites do not work together');
     this.lost = new LostTails(replication);
     this.other = new OtherSite({
@@ -359,8 +362,8 @@ export class Site {
     const copying = address ? `${core.epoch} ${report?.epoch} ${formatAddress(address)}` : '';
     if (copying === this.#copying) return;
     this.#copying = copying;
-    const master = address && { address, log: address, path: this.#stream };
-    follower.followElected(master, core.epoch, ownId);
+    const upstream = address && this.#upstream;
+    follower.followElected(address && { address, log: address }, core.epoch, ownId, upstream);
   }
 
   #client(use: 'reports' | 'requests' | 'log'): RemotingClient {

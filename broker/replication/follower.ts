@@ -46,8 +46,18 @@ const RETRY = { firstMs: 50, maxMs: 1000 };
 /** Delay before the next attempt if this log does not match the master's. */
 const REFUSED_RETRY_MS = 10_000;
 
+/**
+ *              start                an address             a connection
+ *     off ─────────────▶ waiting ──────────────▶ connecting ◀──────────▶ copying
+ *
+ * `off`: this broker is the master, or does not run. `waiting`: it knows no log to copy. `connecting`:
+ * it compares the logs, fetches what it lacks, or pauses before its next attempt.
+ */
+type Phase =
+  | { readonly name: 'off' | 'waiting' | 'connecting' }
+  | { readonly name: 'copying'; readonly link: MasterLink };
+
 export class Follower {
-  link: MasterLink | undefined;
   /** For requests to brokers of this group, with large answers. */
   readonly client: RemotingClient;
   /** Copies the metadata from a master that keeps no journal. */
@@ -80,14 +90,14 @@ export class Follower {
   readonly #refusals: SampledWarning;
   #logAddress: Address | undefined;
   #upstream: Upstream;
-  /** Runs while this broker is a slave. */
+  #phase: Phase = { name: 'off' };
   #timer: Timer | undefined;
   /** Counts calls of `reconnect`. Async work from an earlier call must not change anything. */
   #rounds = 0;
   /** The role from the last election. */
   #role = { epoch: -1, ownId: 0 };
-  /** The end of the master's log when this broker last connected; infinite before that. */
-  #masterEnd: number = Number.POSITIVE_INFINITY;
+  /** The end of the master's log when this broker last connected. Undefined while that proves nothing. */
+  #masterEnd: number | undefined;
   /** The snapshot that restored the tables ends before this offset. A new master may truncate it. */
   #tablesEnd = 0;
   /** The end of the last snapshot that a standby has asked for. The standby may not have it yet. */
@@ -112,7 +122,13 @@ export class Follower {
     store.compaction.onLack = () => clock.endOfTurn(() => this.reconnect());
   }
 
+  get link(): MasterLink | undefined {
+    return this.#phase.name === 'copying' ? this.#phase.link : undefined;
+  }
+
   start(): void {
+    assert(this.#phase.name === 'off', 'a follower that starts once');
+    this.#phase = { name: 'waiting' };
     this.#timer = this.#parts.runtime.clock.every(PULSE_MS, () => this.link?.tick());
     this.reconnect();
     this.metadataCopy.start();
@@ -120,16 +136,15 @@ export class Follower {
 
   stop(): void {
     this.#timer?.cancel();
-    this.#timer = undefined;
-    this.reconnect('this broker is no longer a slave');
+    this.#leave('off', 'this broker is no longer a slave');
     this.metadataCopy.stop();
     this.confirmedByMaster = 0;
   }
 
-  /** What an election may assume about this log. This getter also notes when the log has caught up. */
-  get logState(): LogState {
+  /** Notes whether the log has caught up. Returns what an election may assume about it. */
+  checkLog(): LogState {
     // At `#masterEnd`, the log has caught up: it has all records confirmed before it connected.
-    if (this.#parts.store.writtenEnd >= this.#masterEnd) {
+    if (this.#masterEnd !== undefined && this.#parts.store.writtenEnd >= this.#masterEnd) {
       if (this.#state.saved.lack === 'tables') this.#tablesEnd = this.#masterEnd;
       this.#state.noteComplete();
     }
@@ -151,17 +166,18 @@ export class Follower {
 
   /** Notes that the log may lack confirmed records, until it has caught up again. */
   distrustLog(): void {
-    this.#masterEnd = Number.POSITIVE_INFINITY;
+    this.#masterEnd = undefined;
     this.#state.hasCaughtUp = false;
   }
 
   /** Treats the log as incomplete until it reaches the current end of a live master's log. */
   async catchUpAgain(): Promise<void> {
-    const [{ client, link, master }, { store }] = [this, this.#parts];
+    const { client, link, master } = this;
+    const { store } = this.#parts;
     this.distrustLog();
     if (link === undefined || master === undefined) return;
     const history = await askForHistory({ client, store }, master).catch(withoutAnswer);
-    if (link !== this.link || this.#masterEnd !== Number.POSITIVE_INFINITY) return;
+    if (link !== this.link || this.#masterEnd !== undefined) return;
     const isSameEpoch = history?.epochs.at(-1)?.epoch === this.#role.epoch;
     if (isSameEpoch && this.#state.saved.lack === undefined) this.#masterEnd = history.end;
     else this.reconnect('its log must be compared again');
@@ -200,10 +216,9 @@ export class Follower {
 
   /** Ends the connection or the attempt to connect. If this broker is a slave, it connects again. */
   reconnect(reason = 'there is another master'): void {
-    const round = ++this.#rounds;
-    this.link?.end(reason);
-    this.link = undefined;
-    const address = this.#timer && this.#logAddress;
+    if (this.#phase.name === 'off') return;
+    const address = this.#logAddress;
+    const round = this.#leave(address === undefined ? 'waiting' : 'connecting', reason);
     if (address !== undefined) void this.#run(address, () => round === this.#rounds);
   }
 
@@ -231,7 +246,7 @@ export class Follower {
   cutAt(offset: number, saveFrom = offset): void {
     const { runtime, store } = this.#parts;
     const from = store.rawLog.boundaryAt(offset);
-    assert(this.#timer !== undefined, 'that only a slave cuts its log');
+    assert(this.#phase.name !== 'off', 'that only a slave cuts its log');
     assert(from !== undefined, 'a cut between two records');
     if (from < this.#tablesEnd && this.lacksTables) this.noteLostTables();
     // Save the file even if it is empty: a running backup detects the cut by this file.
@@ -241,6 +256,15 @@ export class Follower {
     this.confirmedByMaster = Math.min(this.confirmedByMaster, from);
     assert(store.confirmOffset <= store.writtenEnd, 'a confirm offset within the log');
     runtime.log.warn('Removed messages that the master does not have', { from, savedAs });
+  }
+
+  /** Ends the connection and all work of this round. Returns the number of the next round. */
+  #leave(next: 'off' | 'waiting' | 'connecting', reason: string): number {
+    const { link } = this;
+    const round = ++this.#rounds;
+    this.#phase = { name: next };
+    link?.end(reason);
+    return round;
   }
 
   async #run(address: Address, isWanted: () => boolean): Promise<void> {
@@ -270,14 +294,22 @@ export class Follower {
     });
     const connection = await this.#upstream.dial(address, link, this.answer);
     if (isWanted()) {
-      this.link = link;
-      const isGantry = this.answer.minOffset !== undefined;
-      await link.run(connection, { replicaId: this.#role.ownId, canBeFenced: isGantry });
-      if (isWanted()) this.link = undefined;
+      assert(this.#phase.name === 'connecting', 'one connection to the master');
+      this.#phase = { name: 'copying', link };
+      await link.run(connection, {
+        replicaId: this.#role.ownId,
+        canBeFenced: this.#isMasterGantry,
+      });
+      if (isWanted()) this.#phase = { name: 'connecting' };
     } else connection.destroy();
     // RocketMQ's masters with configured roles refuse a replica by sending nothing.
-    const canSayNo = this.#parts.logKind.protocol.hasEpochs || this.answer.minOffset !== undefined;
+    const canSayNo = this.#parts.logKind.protocol.hasEpochs || this.#isMasterGantry;
     return link.outcome ?? (canSayNo ? undefined : 'refused');
+  }
+
+  /** RocketMQ does not know PREPARE_REPLICA. Gantry's answer always says where the log begins. */
+  get #isMasterGantry(): boolean {
+    return this.answer.minOffset !== undefined;
   }
 
   #onFailure(error: unknown): undefined {
@@ -340,7 +372,7 @@ export class Follower {
   /** Keeps, cuts or clears this log, as `log-fit.ts` decides. Throws `DiskError`. */
   #fit(master: MasterLog) {
     const { logKind, runtime, store } = this.#parts;
-    assert(this.#timer !== undefined, 'that only a slave changes its log');
+    assert(this.#phase.name !== 'off', 'that only a slave changes its log');
     const fit = fitLog(this.#ownLog, { ...master, ...this.#losses });
     const facts = { logEnd: store.writtenEnd, confirmOffset: store.confirmOffset };
     const isLacking = fit.kind === 'refuse' && store.writtenEnd >= (master.minOffset ?? 0);

@@ -229,8 +229,8 @@ export class Replication<Source extends Elections = Elections> {
   }
 
   /** Whether this replica has not yet caught up with its elected master since the process started. */
-  get isCatchingUp(): boolean {
-    return this.hasElections && !this.role.isMaster && this.follower.logState !== 'complete';
+  isCatchingUp(): boolean {
+    return this.hasElections && !this.role.isMaster && this.follower.checkLog() !== 'complete';
   }
 
   /** Minimum number of copies of each confirmed record; 0 if an election may lose records. */

@@ -58,7 +58,7 @@ export class StandInElections {
       createClient: () => new RemotingClient(runtime),
       core: { epoch: -1 },
       epochs: {},
-      follower: { logState: 'complete' },
+      follower: { checkLog: () => 'complete' },
       journal: () => ({ isInstalled: true }),
       state: {
         rank: { epoch: -1, end: 0 },
@@ -144,7 +144,7 @@ export class StandInElections {
     if (!hasNewMember && syncStateSet.length === before.length) return;
     const laggingMax = Math.max(0, syncStateSet.length - COPIES);
     const { ownId: masterBrokerId } = this.#broker;
-    const header = { ...this.#registration.header, masterBrokerId, masterEpoch, laggingMax };
+    const header = { ...this.#registration.describe(), masterBrokerId, masterEpoch, laggingMax };
     const body = setBody.encode({ syncStateSet, syncStateSetEpoch });
     this.#isProposing = true;
     const answer = await this.#controllers
@@ -176,7 +176,11 @@ export class StandInElections {
   async #elect(successor?: number): Promise<void> {
     const brokerId = successor ?? this.#broker.ownId;
     const answer = await this.#controllers.ask(rows.CONTROLLER_ELECT_MASTER, {
-      header: { ...this.#registration.header, brokerId, designateElect: successor !== undefined },
+      header: {
+        ...this.#registration.describe(),
+        brokerId,
+        designateElect: successor !== undefined,
+      },
       outcomes: [responseCodes.CONTROLLER_MASTER_STILL_EXIST],
     });
     this.follow(stateOf(answer));

@@ -20,7 +20,7 @@ export function openQueues(kernel: Kernel): Sharing<Shared> {
   const ordinary = offsetHandlers({
     ...parts,
     versions: features.require(openClients).versions,
-    isCatchingUp: () => replication.isCatchingUp,
+    isCatchingUp: () => replication.isCatchingUp(),
   });
   return {
     shared: { queueRemovals },

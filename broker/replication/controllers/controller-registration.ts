@@ -69,11 +69,12 @@ export class ControllerRegistration {
   }
 
   /** All header fields that describe this broker. Each type of request picks the fields it needs. */
-  get header() {
+  describe() {
     const { address, config, core, follower, journal, ownId } = this.#replication;
     const { requiredCopies, role, runtime, state, store } = this.#replication;
     const { formerRank, rank } = state;
     const sharedRank = requiredCopies > 1 ? (formerRank ?? rank) : rank;
+    const logState = follower.checkLog();
     return {
       clusterName: config.brokerClusterName,
       brokerName: config.brokerName,
@@ -99,8 +100,8 @@ export class ControllerRegistration {
       logEpoch: sharedRank.epoch,
       logEnd: sharedRank.end,
       confirmOffset: Math.min(store.confirmOffset, rank.end),
-      logState: follower.logState,
-      ...(this.lagWarning.isRaised && { logState: 'mayLackTail', ownLogState: follower.logState }),
+      logState,
+      ...(this.lagWarning.isRaised && { logState: 'mayLackTail', ownLogState: logState }),
       isInstalling: !journal().isInstalled,
     };
   }
@@ -114,7 +115,7 @@ export class ControllerRegistration {
     this.#wasMember ||= id !== undefined;
     this.#replication.ownId = id === undefined || this.#isIdUnknown ? await this.#applyFor(id) : id;
     this.#isIdUnknown = false;
-    const { header } = this;
+    const header = this.describe();
     try {
       // Send a heartbeat first: the registration may start an election, which needs this log's state.
       await this.#controllers.ask(rows.BROKER_HEARTBEAT, { header });
@@ -133,7 +134,7 @@ export class ControllerRegistration {
 
   /** Rejects and clears `isRegistered` if the controllers do not know this process. */
   async askForState(): Promise<GroupState> {
-    const { header } = this;
+    const header = this.describe();
     try {
       const answer = await this.#controllers.ask(rows.CONTROLLER_GET_REPLICA_INFO, { header });
       const state = stateOf(answer);
@@ -150,7 +151,7 @@ export class ControllerRegistration {
 
   /** The highest generation (a count of site changes) among the other groups at this site. */
   async askForGeneration(): Promise<number> {
-    const header = { ...this.header, withGeneration: true };
+    const header = { ...this.describe(), withGeneration: true };
     const answer = await this.#controllers.ask(rows.CONTROLLER_GET_REPLICA_INFO, { header });
     return answer.header.generation ?? 0;
   }
@@ -162,10 +163,10 @@ export class ControllerRegistration {
   sendHeartbeat({ onlyNews = false } = {}): void {
     const { core, follower, journal } = this.#replication;
     const epochs = `${core.epoch} ${this.#set.epoch} ${this.#site.minEpoch}`;
-    const news = `${follower.logState} ${journal().isInstalled} ${epochs}`;
+    const news = `${follower.checkLog()} ${journal().isInstalled} ${epochs}`;
     if (!this.isRegistered || (onlyNews && news === this.#reportedNews)) return;
     this.#reportedNews = news;
-    this.#controllers.broadcast(rows.BROKER_HEARTBEAT, this.header);
+    this.#controllers.broadcast(rows.BROKER_HEARTBEAT, this.describe());
   }
 
   #noteEpochs({ masterEpoch, syncStateSetEpoch: setEpoch }: GroupState): void {
@@ -179,17 +180,17 @@ export class ControllerRegistration {
     // Forget the epochs seen so far. Controllers that do not know this store may count epochs anew.
     this.#replication.state.note({ seen: undefined });
     const { disk } = this.#replication.runtime;
-    const { brokerAddress, brokerName, clusterName, invokeTime } = this.header;
+    const { brokerAddress, brokerName, clusterName, invokeTime } = this.describe();
     const [applied, names] = [`${this.#path}-temp`, `${clusterName}#${brokerName}`];
     let [id, checkCode] = formerId === undefined ? this.#read(applied) : [formerId];
     checkCode ??= `${brokerAddress};${invokeTime}`;
     if (id === undefined) {
       const { CONTROLLER_GET_NEXT_BROKER_ID: row } = rows;
-      id = (await this.#controllers.ask(row, { header: this.header })).header.nextBrokerId ?? 1;
+      id = (await this.#controllers.ask(row, { header: this.describe() })).header.nextBrokerId ?? 1;
       replaceFile(disk, applied, `${names}#${id}#${checkCode}`);
     }
     try {
-      const header = { ...this.header, appliedBrokerId: id, registerCheckCode: checkCode };
+      const header = { ...this.describe(), appliedBrokerId: id, registerCheckCode: checkCode };
       await this.#controllers.ask(rows.CONTROLLER_APPLY_BROKER_ID, { header });
     } catch (error) {
       if (isRefusal(error, 'CONTROLLER_BROKER_ID_INVALID')) await this.#giveUpId();
@@ -205,7 +206,7 @@ export class ControllerRegistration {
     this.#isIdUnknown = isRefusal(error, ...UNKNOWN);
     if (!isRefusal(error, 'CONTROLLER_BROKER_ID_INVALID')) return;
     this.#conflictSinceMs ??= clock.monotonicMs();
-    const limitMs = CONFLICT_TIMEOUTS * this.header.heartbeatTimeoutMills;
+    const limitMs = CONFLICT_TIMEOUTS * this.describe().heartbeatTimeoutMills;
     if (clock.monotonicMs() - this.#conflictSinceMs < limitMs) return;
     const reason = error.message;
     log.warn('Another broker has the id in this store: taking a new one', { reason });

@@ -317,7 +317,11 @@ export class ControllerElections implements Elections {
   async #askForElection(successor?: number): Promise<void> {
     const brokerId = successor ?? this.#replication.ownId;
     const answer = await this.#controllers.ask(controllerRequests.CONTROLLER_ELECT_MASTER, {
-      header: { ...this.#registration.header, brokerId, designateElect: successor !== undefined },
+      header: {
+        ...this.#registration.describe(),
+        brokerId,
+        designateElect: successor !== undefined,
+      },
       outcomes: [responseCodes.CONTROLLER_MASTER_STILL_EXIST],
     });
     this.follow(stateOf(answer));

@@ -96,11 +96,11 @@ test('a replica can take over although the controllers learn a moment later that
   const group = await Group.ofThree();
   const [, fresh] = group.roles;
   const follower = group.brokerOn(fresh)?.replication.follower ?? {};
-  Object.defineProperty(follower, 'logState', { value: 'mayLackTail', configurable: true });
+  Object.defineProperty(follower, 'checkLog', { value: () => 'mayLackTail', configurable: true });
   await group.simulation.run(50);
   const answer = askToHandOver(group, fresh);
   await group.simulation.run(100);
-  Reflect.deleteProperty(follower, 'logState');
+  Reflect.deleteProperty(follower, 'checkLog');
   expect(await group.simulation.settle(answer)).toBe(true);
 });
 
@@ -147,7 +147,7 @@ test('a message that arrives during a hand-over is stored if that fails', async 
   await group.send('orders');
   const [, unfit] = group.roles;
   const follower = group.brokerOn(unfit)?.replication.follower ?? {};
-  Object.defineProperty(follower, 'logState', { value: 'mayLackTail', configurable: true });
+  Object.defineProperty(follower, 'checkLog', { value: () => 'mayLackTail', configurable: true });
   await group.simulation.run(50);
   const answer = askToHandOver(group, unfit);
   await group.simulation.run(100);

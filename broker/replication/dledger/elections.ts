@@ -191,7 +191,7 @@ export class DledgerElections implements Elections {
     };
     const log = {
       position: () => this.#position,
-      mayLackEntries: () => follower.logState === 'mayLackTail',
+      mayLackEntries: () => follower.checkLog() === 'mayLackTail',
       isListed,
       isFit: () =>
         !follower.lacksTables &&
@@ -229,7 +229,7 @@ export class DledgerElections implements Elections {
     this.#installTicks = this.#replication.journal().isInstalled ? 0 : this.#installTicks + 1;
     this.#run(() => this.#raft.tick());
     const needs =
-      this.#replication.follower.logState === 'mayLackTail'
+      this.#replication.follower.checkLog() === 'mayLackTail'
         ? 'this store is new or may have lost messages, so an election needs all brokers, or a majority without this one'
         : 'an election needs a majority of brokers whose stores have lost nothing, or all brokers';
     if (this.#termOfRole === undefined && ++this.#leaderlessTicks % WARN_TICKS === 0) {

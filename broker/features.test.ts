@@ -2,10 +2,12 @@
 import { expect, test } from 'vitest';
 import { brokerRequests, decodeRecords } from '../protocol/mod.ts';
 import { RemotingClient } from '../remoting/mod.ts';
-import { simulated } from '../simulation/mod.ts';
+import { brokerConfigOf, controllerProgram } from '../simulation/clusters/servers.ts';
+import { MODEST_FILES } from '../simulation/clusters/specs.ts';
+import { Simulation, simulated } from '../simulation/mod.ts';
 import { BROKER_AT, brokerConfig, pullHeader, sendHeader } from '../test/fakes/broker-world.ts';
 import { features, optionalFeatures } from './features.ts';
-import { startBroker } from './main.ts';
+import { type Broker, startBroker } from './main.ts';
 
 function without(removed: typeof features) {
   return { features: features.filter((feature) => !removed.includes(feature)) };
@@ -42,3 +44,39 @@ test('the requests of a feature go with it', () =>
     expect(broker.requests).toContain('PULL_MESSAGE');
     expect(broker.requests).not.toContain('SWITCH_SITE');
   }));
+
+test.each(['site', 'tier'] as const)(
+  'a group with controllers elects a master and takes a send without %s',
+  async (name) => {
+    const simulation = new Simulation(1);
+    const controller = simulation.host('controller');
+    controller.start(controllerProgram(controller, [controller]));
+    const settings = [
+      'brokerName=broker-a',
+      'enableControllerMode=true',
+      'controllerAddr=controller:9878',
+      ...MODEST_FILES,
+    ];
+    const brokers = new Map<string, Broker>();
+    for (const host of [simulation.host('a'), simulation.host('b')]) {
+      const config = brokerConfigOf(host, settings);
+      host.start(async (runtime) => {
+        const options = without([optionalFeatures[name]]);
+        brokers.set(host.name, await startBroker(runtime, config, options));
+      });
+    }
+    await simulation.run(5000);
+    const masters = [...brokers.keys()].filter((host) => brokers.get(host)?.role.isMaster);
+    expect(masters).toHaveLength(1);
+    const client = new RemotingClient(simulation.host('client').boot());
+    const request = { header: sendHeader(), body: Buffer.from('paid') };
+    await simulation.settle(
+      client.request(`${masters[0]}:10911`, brokerRequests.SEND_MESSAGE, request),
+    );
+    await simulation.run(1000);
+    const counts = [...brokers.values()].map(
+      ({ store }) => store.topic(request.header.topic).queue(request.header.queueId).nextOffset,
+    );
+    expect(counts).toEqual([1, 1]);
+  },
+);

@@ -7,9 +7,8 @@ import { secured } from '../remoting/mod.ts';
 import { type Address, formatAddress, type Runtime } from '../runtime/mod.ts';
 import { MessageStore, type StorePolicy } from '../store/mod.ts';
 import { type BrokerConfig, hasElections } from './config.ts';
-import type { Site } from './features/site/site.ts';
 import { features as allFeatures } from './features.ts';
-import { Features, type ListedFeature, type StartOptions } from './kernel/hooks.ts';
+import { Features, type ListedFeature, type Shown, type StartOptions } from './kernel/hooks.ts';
 import { type Kernel, openKernel, storeHostOf } from './kernel/kernel.ts';
 import { fitLogFiles } from './kernel/log-file-size.ts';
 import { BrokerServer } from './kernel/server.ts';
@@ -26,7 +25,7 @@ export interface BrokerOptions extends StartOptions {
   readonly features?: readonly ListedFeature<Kernel>[];
 }
 
-export interface Broker extends AsyncDisposable {
+export interface Broker extends Shown, AsyncDisposable {
   readonly address: Address;
   readonly registry: MetricsRegistry;
   readonly requests: readonly string[];
@@ -34,7 +33,6 @@ export interface Broker extends AsyncDisposable {
   /** The broker's message store, for tools in the same process. */
   readonly store: MessageStore;
   readonly replication: Replication;
-  readonly site: Site | undefined;
   /** Whether the broker is running and clients can find it. */
   ready(): boolean;
   /** Applies new values of live options. The broker's file stays as it is. */
@@ -53,7 +51,7 @@ export async function startBroker(
 ): Promise<Broker> {
   const checksums = loadNativeCrc32();
   const kernel = await openBroker(machine, asked, options);
-  const { config, features, log, registration, registry, replication, role, server, site, store } =
+  const { config, features, log, registration, registry, replication, role, server, store } =
     kernel;
   try {
     await load(kernel);
@@ -74,13 +72,13 @@ export async function startBroker(
   const close = (): Promise<void> =>
     (closing ??= stopServices().then(() => log.info('Broker stopped')));
   return {
+    ...(Object.assign({}, ...features.all('shown')) as Shown),
     address,
     registry,
     requests: Object.keys(server.handlers),
     role,
     store,
     replication,
-    site,
     ready: () =>
       closing === undefined &&
       replication.hasRole &&

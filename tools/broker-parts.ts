@@ -14,11 +14,8 @@ const order = [
   'metrics.ts',
 ];
 
-const COUPLED = /^features\/site/;
-
 /** The paths are inside `broker/`. */
 function isAlsoAllowed(path: string, target: string): boolean {
-  if (COUPLED.test(target)) return true;
   // The two lists collect what the features declare.
   if (path === 'config.ts') return target.endsWith('/options.ts');
   if (path === 'metrics.ts') return target.endsWith('/metrics.ts');

@@ -18,6 +18,7 @@ import type { ConsumerVersions } from '../clients/consumer-versions.ts';
 import type { ClientConnection } from '../clients/held-requests.ts';
 import type { OtherLags } from '../clients/lag.ts';
 import type { BrokerConfig } from '../config.ts';
+import type { SiteHooks } from '../replication/link.ts';
 import type { RegistrationParts } from '../replication/registration/registration.ts';
 import type { Limits } from '../security/limits.ts';
 import type { Archive } from '../storing/archive.ts';
@@ -36,6 +37,9 @@ export interface StartOptions {
   /** The version of Gantry, for tools. */
   readonly version?: string;
 }
+
+/** A feature adds the parts that tests and the simulator read on a running `Broker`. */
+export interface Shown {}
 
 export interface Service {
   start?(): void;
@@ -70,6 +74,7 @@ export interface Feature {
   readonly fastStep?: (handling: Handling, next: FastHandler) => FastHandler;
   /** Entries for the answer to `GET_BROKER_RUNTIME_INFO`. */
   readonly info?: () => Readonly<Record<string, string>> | undefined;
+  readonly shown?: Shown;
 
   // The start and the stop, in their order.
 
@@ -127,6 +132,8 @@ export interface Feature {
   readonly listSubscribers?: (parent: string, name: string) => string[];
   /** Further fields for the registration with name servers. */
   readonly routeFields?: RegistrationParts['routeFields'];
+  /** Whether an elected broker may serve, and what else a second site adds to replication. */
+  readonly site?: SiteHooks;
 }
 
 /** A feature with parts that later features get from `features.require` or `features.find`. */
@@ -156,7 +163,8 @@ type Answer =
   | 'archive'
   | 'otherLags'
   | 'listSubscribers'
-  | 'routeFields';
+  | 'routeFields'
+  | 'site';
 
 /** The features of one broker. Ask for hooks when you need them, because features open one by one. */
 export class Features<Kernel> {

@@ -142,6 +142,7 @@ export function openKernel(
     admission,
     topics: tables.topics,
     journal: () => journal,
+    site: () => features.answer('site'),
     logAccess: () => logAccessOf(config, tables.users),
     ports: {
       onMaster(isFirst) {
@@ -309,7 +310,14 @@ function createClients(parts: Grouped, elsewhere: GroupsElsewhere): Clients {
 }
 
 /** Lets the store repair its log from other brokers. With fixed roles, the name servers list them. */
-function repairFromOthers({ config, otherBrokers, replication, role, site, store }: Kernel): void {
+function repairFromOthers({
+  config,
+  features,
+  otherBrokers,
+  replication,
+  role,
+  store,
+}: Kernel): void {
   const { brokerClusterName: clusterName, brokerId, brokerName } = config;
   // `undefined` means that the other brokers are unknown. A master without a journal has never had a
   // slave, so for such a master the list is known to be empty.
@@ -318,7 +326,7 @@ function repairFromOthers({ config, otherBrokers, replication, role, site, store
     (brokerId === 0 && !store.topicNames.has(METADATA_JOURNAL_TOPIC) ? [] : undefined);
   if (!replication.hasElections) replication.findOthers = findRegistered;
   const findPrimarySite = (): string | undefined => {
-    const address = role.isStandby ? site?.other.contact?.address : undefined;
+    const address = role.isStandby ? features.answer('site')?.otherAddress : undefined;
     return address && formatAddress(address);
   };
   store.rawLog.repairFrom(recordSource(replication, findPrimarySite));

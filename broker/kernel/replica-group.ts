@@ -1,12 +1,12 @@
 /** The only place that chooses who decides the broker's role: its settings, controllers or Raft. */
 import type { BrokerConfig } from '../config.ts';
-import type { Site } from '../features/site/site.ts';
 import { ConfiguredRoles } from '../replication/configured-roles.ts';
 import { ControllerElections } from '../replication/controllers/elections.ts';
 import { DledgerElections } from '../replication/dledger/elections.ts';
 import type { Elections } from '../replication/elections.ts';
 import { LOG_KINDS } from '../replication/log-kinds.ts';
 import { Replication, type ReplicationParts } from '../replication/replication.ts';
+import { SitePort } from '../replication/site-port.ts';
 import { BrokerRole } from '../storing/role.ts';
 
 /** How long `role.isNew` stays true. It exceeds `FORMER_MS`, when clients leave a former master. */
@@ -18,7 +18,7 @@ export interface ReplicaGroup {
   /** The same object as `replication`, with a narrower type. Set only in a group without elections. */
   readonly configured?: Replication<ConfiguredRoles>;
   /** Only a group with controllers can have a second site. */
-  readonly site?: Site;
+  readonly sitePort?: SitePort;
 }
 
 export function openGroup(given: Omit<ReplicationParts, 'logKind' | 'role'>): ReplicaGroup {
@@ -47,7 +47,9 @@ export function openGroup(given: Omit<ReplicationParts, 'logKind' | 'role'>): Re
   return {
     role,
     replication,
-    ...(elections instanceof ControllerElections && { site: elections.site }),
+    ...(elections instanceof ControllerElections && {
+      sitePort: new SitePort(replication as Replication<ControllerElections>),
+    }),
   };
 }
 

@@ -74,16 +74,8 @@ export class Follower {
   cutOffset: number | undefined;
   /** Why the last attempt to follow the master failed; not set for network errors. */
   refusal: string | undefined;
-  /** Called with each PREPARE_REPLICA answer from a master of this site. */
-  onPrepared = (_answer: Prepared): void => undefined;
   /** Awaited before the log of a secured cluster is copied. */
   onSecuredMaster = (): Promise<void> => Promise.resolve();
-  /**
-   * A hook that `../site/` sets. It starts to save a copy of the log from offset `from` on, which may
-   * have left the disk. While the copy is not ready, it returns the reason to wait. This follower
-   * reconnects when the copy is done.
-   */
-  keepTail = (_from: number): string | undefined => undefined;
   readonly #parts: LinkParts;
   readonly #state: ReplicaState;
   readonly #group: Upstream;
@@ -110,7 +102,7 @@ export class Follower {
     const { clock, log } = runtime;
     this.#parts = parts;
     this.#state = state;
-    this.#group = new GroupUpstream(parts, state, (answer) => this.onPrepared(answer));
+    this.#group = new GroupUpstream(parts, state);
     this.#upstream = this.#group;
     this.#refusals = new SampledWarning(runtime, 'The master refuses this replica');
     const { client } = this.#group;
@@ -403,7 +395,7 @@ export class Follower {
     const isSaved = fit.saveFrom !== undefined && from < end;
     const difference = { from, answer, history, ownEpoch: this.#role.epoch };
     const isLost = isSaved && (hasLeftDisk || this.#upstream.yieldsToSite(difference));
-    const obstacle = isLost ? this.keepTail(fork) : undefined;
+    const obstacle = isLost ? this.#parts.site()?.keepTail(fork) : undefined;
     if (obstacle !== undefined) return obstacle;
     if (this.#upstream.isOtherSite) this.cutOffset = fork;
     const saveFrom = isLost ? end : from;

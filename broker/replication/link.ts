@@ -1,10 +1,11 @@
 /** Code shared by both ends of a replication connection. */
 import { Failure } from '../../protocol/mod.ts';
 import { RemoteRefusal } from '../../remoting/mod.ts';
-import { DiskError, NetworkError, type Runtime } from '../../runtime/mod.ts';
+import { type Address, DiskError, NetworkError, type Runtime } from '../../runtime/mod.ts';
 import { type ReplicaStore, type SearchStore, StoreError } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { MetadataJournal } from '../storing/journal/journal.ts';
+import type { Prepared } from './log-fit.ts';
 import type { LogKind } from './log-kinds.ts';
 
 export const PULSE_MS = 1000;
@@ -20,6 +21,31 @@ export interface LinkParts {
   readonly logAccess: () => 'open' | 'tolerated' | 'closed';
   /** Asks the server to run the end-of-turn work, which answers senders. */
   readonly schedule: () => void;
+  /** Undefined if the broker has no controllers, or runs without the feature of a second site. */
+  readonly site: () => SiteHooks | undefined;
+}
+
+/** What replication asks and tells the feature of a second site. `site-port.ts` is the way back. */
+export interface SiteHooks {
+  /** The lowest epoch in which the controllers should elect. */
+  readonly minEpoch: number | undefined;
+  /** The generation in which this process took over from the other site with the complete log. */
+  readonly switchedGeneration: number | undefined;
+  /** The other site's elected broker, if it answers. */
+  readonly otherAddress: Address | undefined;
+  /** Called when this broker has won the election for `epoch`. Returns whether it becomes the master. */
+  mayServe(epoch: number): boolean;
+  /** Called often, and after each election. */
+  tick(): void;
+  /** No other broker had been elected at the monotonic time `asOfMs`. */
+  onStillElected(asOfMs: number): void;
+  /** Gets each answer to PREPARE_REPLICA from the elected broker of this site. */
+  onPrepared(answer: Prepared): void;
+  /**
+   * Starts to save a copy of the log from offset `from` on, which may have left the disk. While the
+   * copy is not ready, returns the reason to wait. Makes the follower reconnect when it is ready.
+   */
+  keepTail(from: number): string | undefined;
 }
 
 /** Decides when an idle connection needs a heartbeat, and when a silent connection must be closed. */

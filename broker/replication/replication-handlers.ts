@@ -17,9 +17,9 @@ import { formatAddress } from '../../runtime/mod.ts';
 import type { GroupHandlers } from './elections.ts';
 import type { Prepared } from './log-fit.ts';
 import { withoutAnswer } from './members.ts';
-import { describeMissed } from './missed-log.ts';
 import { findTimeAt } from './own-log.ts';
 import type { Replication } from './replication.ts';
+import { describeMissed } from './site-state.ts';
 
 const SHARED_OPTIONS = ['brokerName', 'mappedFileSizeCommitLog', 'timerPrecisionMs'] as const;
 

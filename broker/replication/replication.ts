@@ -81,8 +81,6 @@ export class Replication<Source extends Elections = Elections> {
   lastLoss: LogLoss | undefined;
   /** Whether the next takeover may lose consumed messages, even if the election reports no loss. */
   mayLackTail = false;
-  /** The generation in which this process took over from the other site with the complete log. */
-  switchedGeneration: number | undefined;
   readonly #parts: ReplicationParts;
   /** Functions that stop the timers, clients and ports of the elections; undefined after `stop`. */
   atStop: (() => Promise<void> | void)[] | undefined = [];
@@ -123,6 +121,10 @@ export class Replication<Source extends Elections = Elections> {
     this.elections = new Kind(this);
     // Save the new boot id last, because the elections need the old id to detect a power failure.
     this.state.note({});
+  }
+
+  get switchedGeneration(): number | undefined {
+    return this.#parts.site()?.switchedGeneration;
   }
 
   get parts(): LinkParts {

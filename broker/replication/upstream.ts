@@ -54,17 +54,19 @@ export class GroupUpstream implements Upstream {
   readonly isOtherSite = false;
   readonly client: RemotingClient;
   readonly dial: Upstream['dial'];
-  readonly onPrepared: (answer: Prepared) => void;
   readonly #parts: LinkParts;
   readonly #state: ReplicaState;
 
-  constructor(parts: LinkParts, state: ReplicaState, onPrepared: (answer: Prepared) => void) {
+  constructor(parts: LinkParts, state: ReplicaState) {
     this.#parts = parts;
     this.#state = state;
-    this.onPrepared = onPrepared;
     this.dial = replicaDialer(parts);
     const inGroup = withinGroup(parts.runtime, parts.config);
     this.client = new RemotingClient(inGroup, { frameBytesMax: TABLE_BYTES_MAX });
+  }
+
+  onPrepared(answer: Prepared): void {
+    this.#parts.site()?.onPrepared(answer);
   }
 
   /** Within a site, equal epochs mean equal records. */

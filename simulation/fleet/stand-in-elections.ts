@@ -58,6 +58,7 @@ export class StandInElections {
       createClient: () => new RemotingClient(runtime),
       core: { epoch: -1 },
       epochs: {},
+      parts: { site: () => undefined },
       follower: { checkLog: () => 'complete' },
       journal: () => ({ isInstalled: true }),
       state: {
@@ -69,14 +70,8 @@ export class StandInElections {
       store: { confirmOffset: LOG_END },
     };
     const replication = this.#broker as unknown as Replication;
-    const site = { minEpoch: undefined, name: undefined } as never;
     this.#controllers = new Controllers(replication);
-    this.#registration = new ControllerRegistration(
-      replication,
-      this.#controllers,
-      this.#set,
-      site,
-    );
+    this.#registration = new ControllerRegistration(replication, this.#controllers, this.#set);
   }
 
   get isServing(): boolean {

@@ -1,5 +1,5 @@
 /** What lives with two sites have found, and that their own check can fail. */
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import type { Broker } from '../../broker/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
 import { hasOneLogFile, TIERED_SITE } from '../../test/fakes/tiered-sites.ts';
@@ -191,15 +191,16 @@ test.each(['cuts its log', 'is killed after the cut', 'copies the log anew'] as 
     await simulation.run(secondMs + 10 - runtime.clock.wallMs());
     // The east learns of the promotion, and its progress settles before it can cut its log.
     const former = brokers[0] as Host;
-    const { follower, store } = (sites.brokerOn(former) as Broker).replication;
-    const { keepTail } = follower;
-    follower.keepTail = () => 'later';
+    const { replication, site, store } = sites.brokerOn(former) as Broker;
+    const keepTail = vi
+      .spyOn(site as NonNullable<typeof site>, 'keepTail')
+      .mockReturnValue('later');
     sites.endFaults();
     await simulation.run(500);
-    follower.keepTail = keepTail;
+    keepTail.mockRestore();
     const end = store.writtenEnd;
     if (how === 'copies the log anew') store.clear();
-    follower.reconnect();
+    replication.follower.reconnect();
     if (how === 'is killed after the cut') {
       await simulation.run(100, () => store.writtenEnd < end);
       await simulation.run(10);

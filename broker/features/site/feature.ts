@@ -1,7 +1,9 @@
 /** A second site: a standby that copies the log of the primary, and can take its place. */
 
+import { BucketError } from '../../../bucket/mod.ts';
 import type { Feature } from '../../kernel/hooks.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
+import type { SitePort } from '../../replication/site-port.ts';
 import { openUsers } from '../../security/users/feature.ts';
 import { openDelays } from '../../send/delays/feature.ts';
 import { openTimers } from '../../send/timers/feature.ts';
@@ -9,14 +11,19 @@ import { openTransactions } from '../../send/transactions/feature.ts';
 import { openTier } from '../tier/feature.ts';
 import { HistoryCheck } from './history-check.ts';
 import { lostHandlers, lostInfo } from './lost/lost-handlers.ts';
-import type { Site } from './site.ts';
+import { Site } from './site.ts';
 import { observeSite } from './site-gauges.ts';
 import { siteHandlers } from './site-handlers.ts';
-import { Surroundings } from './surroundings.ts';
+
+declare module '../../kernel/hooks.ts' {
+  interface Shown {
+    readonly site?: Site;
+  }
+}
 
 export function openSite(kernel: Kernel): Feature {
-  const { features, metrics, site } = kernel;
-  if (site !== undefined) connect(kernel, site);
+  const { features, metrics, sitePort } = kernel;
+  const site = sitePort && createSite(kernel, sitePort);
   observeSite(metrics, site);
   const parts = {
     ...kernel,
@@ -29,21 +36,22 @@ export function openSite(kernel: Kernel): Feature {
   return {
     handlers: { ...siteHandlers(parts), ...lostHandlers(parts) },
     info: () => lostInfo(site),
-    routeFields: () => site?.surroundings?.fields,
+    ...(site && { site, shown: { site }, routeFields: () => site.routeFields }),
   };
 }
 
-function connect(kernel: Kernel, site: Site): void {
+function createSite(kernel: Kernel, replica: SitePort): Site {
   const { config, features, options, registration } = kernel;
-  const { catalog, tiering } = features.require(openTier);
   const { userSharing } = features.require(openUsers);
-  const { probeBucket, readHistory } = tiering;
-  site.lost.start({ catalog, readHistory });
-  tiering.alsoNeedKeys(() => site.lost.keyIds);
-  site.surroundings = new Surroundings({
+  const tier = features.find(openTier);
+  const catalog = tier?.catalog ?? { files: [], filesInUse: [], find: () => undefined };
+  const { probeBucket = refuseRead, readHistory = refuseRead } = tier?.tiering ?? {};
+  const site = new Site({
     ...kernel,
+    replica,
+    catalog,
+    readHistory,
     version: options.version,
-    site,
     history: new HistoryCheck({ ...kernel, catalog, probeBucket, readHistory }),
     knownGroups: () => (config.authenticationEnabled ? userSharing.groups.names() : []),
     // If the other site is the primary, `refresh` registers all topics, so that their routes lead
@@ -52,4 +60,10 @@ function connect(kernel: Kernel, site: Site): void {
     onFields: ({ primaryAddr }) =>
       primaryAddr === undefined ? registration.askForMaster() : registration.refresh(),
   });
+  tier?.tiering.alsoNeedKeys(() => site.lost.keyIds);
+  return site;
+}
+
+function refuseRead(): Promise<never> {
+  return Promise.reject(new BucketError('This broker runs without tiered storage'));
 }

@@ -13,9 +13,9 @@ import {
   type Timer,
 } from '../../../runtime/mod.ts';
 import { reasonOf } from '../../replication/link.ts';
-import type { Replication } from '../../replication/replication.ts';
 import type { SitePath } from '../../replication/upstream.ts';
 import { LinkLimit } from './link-limit.ts';
+import type { SiteParts } from './parts.ts';
 
 /** Maximum number of copied bytes that the standby's replicas have not confirmed yet. */
 const UNCONFIRMED_BYTES_MAX = 16 * 1024 * 1024;
@@ -30,16 +30,16 @@ const REMINDER_MS = 5000;
 type ClientOf = (use: 'requests' | 'log') => RemotingClient;
 
 export class LogStream implements SitePath {
-  readonly #replication: Replication;
+  readonly #parts: SiteParts;
   readonly #clientOf: ClientOf;
   readonly #limit: LinkLimit;
   #fetchCount = 0;
   #fetchedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(replication: Replication, clientOf: ClientOf) {
-    this.#replication = replication;
+  constructor(parts: SiteParts, clientOf: ClientOf) {
+    this.#parts = parts;
     this.#clientOf = clientOf;
-    this.#limit = new LinkLimit(replication.runtime.clock, replication.config);
+    this.#limit = new LinkLimit(parts.runtime.clock, parts.config);
   }
 
   get client(): RemotingClient {
@@ -48,9 +48,9 @@ export class LogStream implements SitePath {
 
   /** Whether the log or the compacted topics are being copied. */
   get isCopying(): boolean {
-    const { follower, runtime } = this.#replication;
+    const { replica, runtime } = this.#parts;
     const hasFetched = runtime.clock.monotonicMs() - this.#fetchedMs < REMINDER_MS;
-    return follower.link !== undefined || this.#fetchCount > 0 || hasFetched;
+    return replica.isCopying || this.#fetchCount > 0 || hasFetched;
   }
 
   dial(address: Address, events: ConnectionEvents): Promise<Connection> {
@@ -59,7 +59,7 @@ export class LogStream implements SitePath {
   }
 
   readonly fetchCompacted: SitePath['fetchCompacted'] = async (ask, header, requireWanted) => {
-    const { config, runtime } = this.#replication;
+    const { config, runtime } = this.#parts;
     // A reminder asks for no records. If it times out and no bytes arrive, the connection is closed.
     const reminder = { topic: '', ...header, offset: Number.MAX_SAFE_INTEGER };
     const remind = (): void => void ask(reminder, config.haHousekeepingInterval).catch(reasonOf);
@@ -79,11 +79,12 @@ export class LogStream implements SitePath {
   };
 
   #throttle(stream: Connection, events: ConnectionEvents): ConnectionEvents {
-    const [{ core, runtime, store }, limit] = [this.#replication, this.#limit];
+    const { replica, runtime, store } = this.#parts;
+    const limit = this.#limit;
     let timer: Timer | undefined;
     const mustWait = (): boolean =>
       limit.isExceeded ||
-      core.isHandingOver ||
+      replica.isHandingOver ||
       store.appendedEnd - Math.max(store.confirmOffset, store.minOffset) > UNCONFIRMED_BYTES_MAX;
     const check = (): void => {
       timer = mustWait() ? runtime.clock.after(limit.checkMs, check) : undefined;

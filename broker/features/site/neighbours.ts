@@ -5,19 +5,16 @@
  */
 import { type SiteStatus, siteStatus } from '../../../protocol/bodies/mod.ts';
 import { brokerRequests } from '../../../protocol/mod.ts';
+import type { Kernel } from '../../kernel/kernel.ts';
 import { requireExpected, withoutAnswer } from '../../replication/members.ts';
-import type { Replication } from '../../replication/replication.ts';
-import { type ClusterGroupParts, visitClusterGroups } from '../../security/users/cluster-groups.ts';
+import { visitClusterGroups } from '../../security/users/cluster-groups.ts';
+import type { SiteParts } from './parts.ts';
 import type { OtherGroups } from './rules.ts';
 
 const ASK_MS = 1000;
 const ANSWER_MS = 2000;
 
-export interface NeighbourParts extends ClusterGroupParts {
-  readonly nameServers: ClusterGroupParts['nameServers'] & { readonly isConfigured: boolean };
-  readonly replication: Replication;
-  readonly site: { askForGeneration(): Promise<number> };
-}
+export type NeighbourParts = SiteParts & Pick<Kernel, 'nameServers' | 'otherBrokers'>;
 
 export class Neighbours {
   readonly #parts: NeighbourParts;
@@ -35,8 +32,8 @@ export class Neighbours {
 
   /** Call this often while `last` is needed. */
   keepCurrent(): void {
-    const { nameServers, replication } = this.#parts;
-    const { clock, internalErrors } = replication.runtime;
+    const { nameServers, runtime } = this.#parts;
+    const { clock, internalErrors } = runtime;
     if (!nameServers.isConfigured || clock.monotonicMs() < this.#dueMs) return;
     this.#dueMs = Number.POSITIVE_INFINITY;
     const asking = this.#askAll().finally(() => (this.#dueMs = clock.monotonicMs() + ASK_MS));
@@ -44,12 +41,12 @@ export class Neighbours {
   }
 
   async #askAll(): Promise<void> {
-    const { config, isStopped } = this.#parts.replication;
-    const generation = await this.#parts.site.askForGeneration().catch(withoutAnswer);
+    const { config, replica } = this.#parts;
+    const generation = await replica.askForGeneration().catch(withoutAnswer);
     if (generation === undefined) return;
     const answers = new Map<string, Promise<SiteStatus | undefined>>();
     await visitClusterGroups(this.#parts, {
-      isStopped,
+      isStopped: replica.isStopped,
       onError: requireExpected,
       visit: (groups) => {
         for (const [name, brokers] of groups) {

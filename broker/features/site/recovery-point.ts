@@ -11,18 +11,16 @@
  * too late. Store times are not used, because they stay too high after a fast clock is corrected.
  */
 import type { SiteReport } from '../../../protocol/bodies/mod.ts';
-import type { Replication } from '../../replication/replication.ts';
 import { findDiskError } from '../../replication/state/reserve-file.ts';
 import { journalQueue } from '../../storing/journal/records.ts';
 import { findMessage } from '../../storing/store-message.ts';
+import type { SiteParts } from './parts.ts';
 
 /** Time between marks (about 130 bytes each). A restarted standby needs the rare `idle` marks. */
 const MARK_MS = { busy: 150, withoutControllers: 1000, idle: 600_000 };
 
 export class RecoveryPoint {
-  /** Asks the controllers whether this broker is still elected. The result goes to `noteElected`. */
-  askControllers = (): void => undefined;
-  readonly #replication: Replication;
+  readonly #parts: SiteParts;
   readonly #seen = new WeakSet<SiteReport>();
   /** A lower bound for the difference: the other site's clock minus this broker's monotonic clock. */
   #otherClockMs = Number.POSITIVE_INFINITY;
@@ -31,17 +29,17 @@ export class RecoveryPoint {
   /** The last report from an idle primary, if this standby had confirmed the primary's whole log. */
   #idle: SiteReport | undefined;
 
-  constructor(replication: Replication) {
-    this.#replication = replication;
+  constructor(parts: SiteParts) {
+    this.#parts = parts;
   }
 
   /** Takes a report of the other site's elected broker. A report that was already seen is ignored. */
   note(peer: SiteReport): void {
     if (this.#seen.has(peer)) return;
-    const { journal, runtime } = this.#replication;
+    const { journal, runtime } = this.#parts;
     this.#seen.add(peer);
     this.#otherClockMs = peer.nowMs - runtime.clock.monotonicMs();
-    journal().dateBy(this.#nowMs);
+    journal.dateBy(this.#nowMs);
     if (peer.idleAtMs !== undefined && this.#hasLogOf(peer)) this.#idle = peer;
   }
 
@@ -52,27 +50,27 @@ export class RecoveryPoint {
 
   /** On the primary's master: appends a time mark to the journal if a mark is due. */
   mark(): void {
-    const { core, journal, role, runtime, store } = this.#replication;
-    if (!role.isMaster || core.isHandingOver) return;
+    const { journal, replica, role, runtime, store } = this.#parts;
+    if (!role.isMaster || replica.isHandingOver) return;
     const ms = runtime.clock.monotonicMs();
-    if (this.#isIdle) this.askControllers();
+    if (this.#isIdle) replica.askControllers();
     const hasControllers = ms - this.#electedMs < MARK_MS.withoutControllers;
     const idleMs = hasControllers ? MARK_MS.idle : MARK_MS.withoutControllers;
     if (ms - this.#mark.ms < (this.#isIdle ? idleMs : MARK_MS.busy)) return;
-    journal().appendEmpty();
+    journal.appendEmpty();
     this.#mark = { ms, logEnd: store.appendedEnd };
   }
 
   get idleAtMs(): number | undefined {
-    const { role, runtime } = this.#replication;
+    const { role, runtime } = this.#parts;
     if (!role.isMaster || !this.#isIdle || this.#electedMs <= this.#mark.ms) return undefined;
     return Math.floor(this.#nowMs() - (runtime.clock.monotonicMs() - this.#electedMs));
   }
 
   /** On the standby: the time up to which its log is complete; undefined during the first copy. */
   findMs(): number | undefined {
-    const { follower, journal, store } = this.#replication;
-    if (follower.lacksTables || !journal().isOn) return undefined;
+    const { journal, replica, store } = this.#parts;
+    if (replica.lacksTables || !journal.isOn) return undefined;
     let ms: number | undefined;
     findDiskError(() => {
       const queue = journalQueue(store);
@@ -86,16 +84,16 @@ export class RecoveryPoint {
   }
 
   get #isIdle(): boolean {
-    return this.#replication.store.appendedEnd === this.#mark.logEnd;
+    return this.#parts.store.appendedEnd === this.#mark.logEnd;
   }
 
   #hasLogOf({ logEnd, logEpoch }: SiteReport): boolean {
-    const { epochs, store } = this.#replication;
-    return store.confirmOffset >= logEnd && epochs.at(logEnd - 1)?.epoch === logEpoch;
+    const { replica, store } = this.#parts;
+    return store.confirmOffset >= logEnd && replica.findLogEpoch(logEnd - 1) === logEpoch;
   }
 
   readonly #nowMs = (): number => {
-    const { clock } = this.#replication.runtime;
+    const { clock } = this.#parts.runtime;
     return Math.floor(Math.min(clock.wallMs(), clock.monotonicMs() + this.#otherClockMs));
   };
 }

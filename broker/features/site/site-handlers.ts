@@ -9,38 +9,37 @@ import {
 } from '../../../protocol/bodies/mod.ts';
 import { type Command, Failure } from '../../../protocol/mod.ts';
 import type { ServerConnection } from '../../../remoting/mod.ts';
+import type { BrokerConfig } from '../../config.ts';
 import type { GroupHandlers } from '../../replication/elections.ts';
-import type { Replication } from '../../replication/replication.ts';
 import type { Admission } from '../../storing/admission.ts';
+import type { BrokerParts } from './parts.ts';
 import type { Site } from './site.ts';
 
 const ANSWERS_MS = 500;
 const REPORT_MS = 1000;
 
-export interface SiteParts {
-  readonly replication: Replication;
+export interface HandlerParts extends BrokerParts {
   /** Undefined if the group has no controllers. */
   readonly site: Site | undefined;
   readonly admission: Admission;
   readonly isFromBroker: (command: Command) => boolean;
 }
 
-export function siteHandlers(parts: SiteParts): GroupHandlers {
-  const { replication, site } = parts;
-  const { core, replicas, role } = replication;
+export function siteHandlers(parts: HandlerParts): GroupHandlers {
+  const { config, role, site } = parts;
   return {
     EXCHANGE_SITE_REPORTS: (request) => {
       const own = requireOtherSite(parts, request);
       const peer = siteReport.decode(request.body);
-      requireSamePair(replication, peer);
+      requireSamePair(config, own, peer);
       own.onCalled(peer);
       return { body: siteReport.encode(own.report) };
     },
 
     OPEN_LOG_STREAM: (request) => {
-      requireOtherSite(parts, request);
-      if (!role.isMaster && !core.isStandingBy) refuse('send the log', 'this broker is a slave');
-      request.connection.upgrade((stream) => replicas.addOtherSite(stream));
+      const { replica } = requireOtherSite(parts, request);
+      if (!role.isMaster && !replica.isStandingBy) refuse('send the log', 'this broker is a slave');
+      request.connection.upgrade((stream) => replica.sendLog(stream));
       return {};
     },
 
@@ -55,9 +54,8 @@ export function siteHandlers(parts: SiteParts): GroupHandlers {
 }
 
 /** Resolves when this site has stopped writing for good. The other site then takes over by itself. */
-async function switchOver(parts: SiteParts, generation: number): Promise<void> {
-  const { admission, replication } = parts;
-  const { core, journal, role, runtime, store } = replication;
+async function switchOver(parts: HandlerParts, generation: number): Promise<void> {
+  const { admission, journal, role, runtime, store } = parts;
   const site = requireElected(parts, 'switch over', generation);
   // Wait for a new report from the standby, because the caller may have newer information.
   if (findObstacles(site).length > 0) {
@@ -67,22 +65,22 @@ async function switchOver(parts: SiteParts, generation: number): Promise<void> {
   }
   const minEpoch = firstEpochOf(generation + 2);
   runtime.log.info('Switching over to the other site', { generation });
-  site.request = { minEpoch: 0, isPromotion: false };
+  site.beginSwitchOver();
   admission.beginHandOver();
   try {
     // Answer the senders first, because a former master refuses senders that still wait.
-    journal().flush();
-    const isAnswered = () => journal().isFlushed && store.confirmOffset >= store.appendedEnd;
+    journal.flush();
+    const isAnswered = () => journal.isFlushed && store.confirmOffset >= store.appendedEnd;
     // Let the standby catch up now: the election closes the link, and a new one takes 8 round trips.
     const heldEnd = store.appendedEnd;
-    const isCopied = () => isAnswered() && replication.replicas.isAtOtherSite(heldEnd);
+    const isCopied = () => isAnswered() && site.replica.isAtOtherSite(heldEnd);
     await site.waitUntil(ANSWERS_MS, isCopied);
     await site.elect(minEpoch, false);
   } finally {
-    site.request = undefined;
+    site.endSwitchOver();
     admission.endHandOver(role.isMaster);
   }
-  if (core.epoch < minEpoch) {
+  if (site.replica.epoch < minEpoch) {
     refuse('switch over', 'the controllers have not decided in time, but may still do so');
   }
 }
@@ -92,19 +90,18 @@ function findObstacles({ other: { contact }, report }: Site): string[] {
 }
 
 /** Promotes this site. Resolves when its first record is replicated, so no election can undo it. */
-async function promote(parts: SiteParts, generation: number): Promise<void> {
-  const { replication } = parts;
-  const { core, journal, role } = replication;
+async function promote(parts: HandlerParts, generation: number): Promise<void> {
+  const { journal, role } = parts;
   const site = requireElected(parts, 'promote this site', generation);
   if (!role.isMaster) await site.promote();
   // A broker with an incomplete log is not master yet: it first looks for a replica with more data.
-  if (core.isFeeding && !core.isAtStandby) return;
+  if (site.replica.isFeedingToServe) return;
   if (!role.isMaster) refuse('promote this site', 'its controllers have not elected this broker');
-  journal().appendEmpty();
-  await journal().safe();
+  journal.appendEmpty();
+  await journal.safe();
 }
 
-function requireElected({ site }: SiteParts, what: string, generation: number): Site {
+function requireElected({ site }: HandlerParts, what: string, generation: number): Site {
   if (site?.isUsed !== true) refuse(what, 'this group has no second site');
   const { epoch, isElected } = site.report;
   if (!isElected) refuse(what, 'this broker is not the elected one of its site');
@@ -114,8 +111,8 @@ function requireElected({ site }: SiteParts, what: string, generation: number): 
 }
 
 /** Refuses a peer that is not the paired site, so that a test copy cannot stop the primary. */
-function requireSamePair({ config, state }: Replication, peer: SiteReport): void {
-  const { otherSiteName = peer.siteName } = state.saved;
+function requireSamePair(config: BrokerConfig, { replica }: Site, peer: SiteReport): void {
+  const { otherSiteName = peer.siteName } = replica.saved;
   const ours = `${config.brokerName} of ${config.brokerClusterName}`;
   const theirs = `${peer.brokerName} of ${peer.clusterName}`;
   const what = `be the other site of ${theirs} at ${peer.siteName}`;
@@ -129,7 +126,7 @@ function requireSamePair({ config, state }: Replication, peer: SiteReport): void
  * `accessLogOnly`, unsigned requests get here too.
  */
 export function requireOtherSite(
-  { isFromBroker, replication: { config }, site }: SiteParts,
+  { config, isFromBroker, site }: HandlerParts,
   { command, connection }: { readonly command: Command; readonly connection: ServerConnection },
 ): Site {
   const what = 'work with another site';

@@ -16,7 +16,6 @@ import {
 import { Failure } from '../../../protocol/mod.ts';
 import { formatAddress, readText, replaceFile } from '../../../runtime/mod.ts';
 import { requireExpected } from '../../replication/members.ts';
-import type { Replication } from '../../replication/replication.ts';
 import { findDiskError } from '../../replication/state/reserve-file.ts';
 import { NO_KEY } from '../../security/keys/key.ts';
 import { visitClusterGroups } from '../../security/users/cluster-groups.ts';
@@ -33,12 +32,8 @@ const ABSENT_MS = 60_000;
 /** How long a group may lack a master: longer than a failover or a name server's restart takes. */
 const UNSERVED_MS = 10_000;
 
-interface SurroundingParts extends NeighbourParts {
-  readonly config: Replication['config'];
-  readonly site: NeighbourParts['site'] & {
-    readonly other: OtherSite;
-    readonly recoveryPoint: RecoveryPoint;
-  };
+export interface SurroundingParts extends NeighbourParts {
+  readonly registration: { readonly isListed: boolean };
   readonly history: HistoryCheck;
   readonly users: Users;
   readonly version: string | undefined;
@@ -51,6 +46,8 @@ export class Surroundings {
   fields: SiteFields = {};
   readonly neighbours: Neighbours;
   readonly #parts: SurroundingParts;
+  readonly #other: OtherSite;
+  readonly #recoveryPoint: RecoveryPoint;
   readonly #path: string;
   /** When this site's name servers last listed each group, and last listed it with a master. */
   readonly #listedMs = new Map<string, number>();
@@ -62,8 +59,10 @@ export class Surroundings {
   #isCurrent = false;
   #registered = '';
 
-  constructor(parts: SurroundingParts) {
+  constructor(parts: SurroundingParts, other: OtherSite, recoveryPoint: RecoveryPoint) {
     this.#parts = parts;
+    this.#other = other;
+    this.#recoveryPoint = recoveryPoint;
     this.neighbours = new Neighbours(parts);
     this.#path = `${parts.config.storePathRootDir}/gantry-other-site`;
   }
@@ -87,19 +86,20 @@ export class Surroundings {
 
   /** What hinders this site. Each text completes the sentence "the standby …" or "the primary …". */
   get obstacles(): string[] {
-    const { history, nameServers, replication, site, users } = this.#parts;
-    const { elections, isListed, role } = replication;
-    const ofBoth = elections.contact === 'electors' ? [] : ['reaches no leader of its controllers'];
+    const { history, nameServers, registration, replica, role, users } = this.#parts;
+    const ofBoth = replica.reachesControllers ? [] : ['reaches no leader of its controllers'];
     if (role.isMaster) return ofBoth;
     const { keys } = users.passwords;
-    const theirs = site.other.last?.report.setup;
+    const theirs = this.#other.last?.report.setup;
     const needed = new Set([...users.keyIds, ...history.keyIds, theirs?.keyId ?? NO_KEY]);
     const lacking = [...needed].filter(
       (id) => id !== NO_KEY && keys.find(id) === undefined && !keys.lostIds.includes(id),
     );
     return [
       ...ofBoth,
-      ...(isListed() || !nameServers.isConfigured ? [] : ['is registered with no name server']),
+      ...(registration.isListed || !nameServers.isConfigured
+        ? []
+        : ['is registered with no name server']),
       ...lacking.map((id) => `lacks the encryption key ${id}`),
       ...history.findObstacles(theirs),
     ];
@@ -107,30 +107,30 @@ export class Surroundings {
 
   /** Call this often, and after each election. */
   tick(): void {
-    const { config, history, onFields, replication } = this.#parts;
+    const { config, history, onFields, replica } = this.#parts;
     if (config.otherSiteAddr.length === 0 && this.fields.otherSiteAddr === undefined) return;
     this.#listGroups();
     this.#learn();
     if (this.#isStandingBy) history.readIfDue();
     this.fields = this.#findFields();
-    const registered = `${replication.core.epoch} ${Object.values(this.fields).join(' ')}`;
+    const registered = `${replica.epoch} ${Object.values(this.fields).join(' ')}`;
     if (registered === this.#registered) return;
     this.#registered = registered;
-    if (replication.hasRole) onFields(this.fields);
+    if (replica.epoch >= 0) onFields(this.fields);
   }
 
   get #isStandingBy(): boolean {
-    return this.#parts.replication.core.isStandingBy;
+    return this.#parts.replica.isStandingBy;
   }
 
   #findFields(): SiteFields {
-    const { config, replication, site } = this.#parts;
+    const { config, role } = this.#parts;
     const { address, servedGroups } = this.otherSite;
     const addresses = config.otherSiteAddr.map((one) => formatAddress(one));
     const otherSiteAddr = addresses.includes(address) ? address : addresses[0];
-    const isAlone = replication.role.isMaster && site.other.contact === undefined;
+    const isAlone = role.isMaster && this.#other.contact === undefined;
     const primaryAddr = this.#isServedThere ? otherSiteAddr : undefined;
-    const isGuessed = primaryAddr !== undefined && !(site.other.contact && this.#isCurrent);
+    const isGuessed = primaryAddr !== undefined && !(this.#other.contact && this.#isCurrent);
     return {
       otherSiteAddr,
       otherSiteGroups: isAlone ? '' : servedGroups.join(),
@@ -144,39 +144,40 @@ export class Surroundings {
    * serves no clients anyway, and the other site refuses clients if it is a standby.
    */
   get #isServedThere(): boolean {
-    const { core, epochs, role } = this.#parts.replication;
-    const { contact, wasAsked } = this.#parts.site.other;
-    const own = generationOf(core.epoch);
+    const { replica, role } = this.#parts;
+    const { contact, wasAsked } = this.#other;
+    const own = generationOf(replica.epoch);
     if (contact === undefined) {
       // Do not redirect clients from a primary that has just started: it usually serves again soon.
-      return core.isStandingBy && (wasAsked || generationOf(epochs.last?.epoch ?? -1) < own);
+      return replica.isStandingBy && (wasAsked || generationOf(replica.lastLogEpoch ?? -1) < own);
     }
     const { epoch, isServing } = contact.report;
-    if (core.isStandingBy) return generationOf(epoch) < own || isServing;
+    if (replica.isStandingBy) return generationOf(epoch) < own || isServing;
     // A replica also detects the other site's promotion, in case this site can elect no broker.
     return !role.isMaster && generationOf(epoch) > own && isServing;
   }
 
   #learn(): void {
-    const { replication, site } = this.#parts;
-    const { last } = site.other;
+    const { journal, replica, runtime } = this.#parts;
+    const { last } = this.#other;
     if (last === undefined || last === this.#learnt) return;
     this.#learnt = last;
-    const nowMs = Math.min(last.report.nowMs, replication.runtime.clock.wallMs());
-    const behindMs = replication.core.isStandingBy ? nowMs - (site.recoveryPoint.findMs() ?? 0) : 0;
-    this.#isCurrent = behindMs <= BEHIND_MS_MAX && replication.journal().isInstalled;
-    const [before, { setup }] = [this.otherSite, last.report];
+    const nowMs = Math.min(last.report.nowMs, runtime.clock.wallMs());
+    const behindMs = replica.isStandingBy ? nowMs - (this.#recoveryPoint.findMs() ?? 0) : 0;
+    this.#isCurrent = behindMs <= BEHIND_MS_MAX && journal.isInstalled;
+    const before = this.otherSite;
+    const { setup } = last.report;
     const { groups, servedGroups } = setup?.groups.length ? setup : before;
     const known = { address: formatAddress(last.address), groups, servedGroups };
     const text = JSON.stringify(known);
     if (text === JSON.stringify(before)) return;
     this.#known = known;
-    findDiskError(() => replaceFile(replication.runtime.disk, this.#path, text));
+    findDiskError(() => replaceFile(runtime.disk, this.#path, text));
   }
 
   #load(): KnownSite {
     let text = '';
-    findDiskError(() => (text = readText(this.#parts.replication.runtime.disk, this.#path)));
+    findDiskError(() => (text = readText(this.#parts.runtime.disk, this.#path)));
     try {
       return knownSite.decode(Buffer.from(text || '{}'));
     } catch (error) {
@@ -186,12 +187,12 @@ export class Surroundings {
   }
 
   #listGroups(): void {
-    const { isListed, isStopped, runtime } = this.#parts.replication;
+    const { registration, replica, runtime } = this.#parts;
     const nowMs = runtime.clock.monotonicMs();
-    if (nowMs - this.#askedMs < LIST_MS || !isListed()) return;
+    if (nowMs - this.#askedMs < LIST_MS || !registration.isListed) return;
     this.#askedMs = nowMs;
     const listing = visitClusterGroups(this.#parts, {
-      isStopped,
+      isStopped: replica.isStopped,
       onError: requireExpected,
       visit: (groups, { brokerAddrTable }) => {
         for (const name of groups.keys()) {

@@ -12,7 +12,6 @@ import { syncStateSet } from '../../../protocol/bodies/mod.ts';
 import { type ResponseHeader, controllerRequests as rows } from '../../../protocol/mod.ts';
 import { formatAddress, readText, replaceFile } from '../../../runtime/mod.ts';
 import { heartbeatTimeoutMs } from '../../config.ts';
-import type { Site } from '../../features/site/site.ts';
 import { requireExpected } from '../members.ts';
 import type { Replication } from '../replication.ts';
 import { type Controllers, isRefusal } from './controllers.ts';
@@ -42,7 +41,6 @@ export class ControllerRegistration {
   readonly #replication: Replication;
   readonly #controllers: Controllers;
   readonly #set: { readonly epoch: number };
-  readonly #site: Pick<Site, 'minEpoch' | 'name'>;
   readonly #path: string;
   /** The newest epoch in the log when the broker started. */
   readonly #epochAtStart: number;
@@ -52,16 +50,10 @@ export class ControllerRegistration {
   #conflictSinceMs: number | undefined;
   #reportedNews = '';
 
-  constructor(
-    replication: Replication,
-    controllers: Controllers,
-    set: { readonly epoch: number },
-    site: Pick<Site, 'minEpoch' | 'name'>,
-  ) {
+  constructor(replication: Replication, controllers: Controllers, set: { readonly epoch: number }) {
     this.#replication = replication;
     this.#controllers = controllers;
     this.#set = set;
-    this.#site = site;
     this.lagWarning = new LagWarning(replication);
     this.#path = `${replication.config.storePathRootDir}/brokerIdentity`;
     this.#epochAtStart = replication.epochs.last?.epoch ?? -1;
@@ -86,8 +78,8 @@ export class ControllerRegistration {
       heartbeatTimeoutMills: heartbeatTimeoutMs(config, 'controllerHeartBeatTimeoutMills'),
       electionPriority: config.brokerElectionPriority,
       isMaster: role.isMaster || core.isStandingBy,
-      siteName: this.#site.name,
-      minEpoch: this.#site.minEpoch,
+      siteName: state.saved.siteName,
+      minEpoch: this.#replication.parts.site()?.minEpoch,
       masterEpoch: Math.max(core.epoch, this.#epochAtStart),
       setEpoch: this.#set.epoch,
       seenSetEpoch: state.saved.seen?.setEpoch,
@@ -162,7 +154,7 @@ export class ControllerRegistration {
    */
   sendHeartbeat({ onlyNews = false } = {}): void {
     const { core, follower, journal } = this.#replication;
-    const epochs = `${core.epoch} ${this.#set.epoch} ${this.#site.minEpoch}`;
+    const epochs = `${core.epoch} ${this.#set.epoch} ${this.#replication.parts.site()?.minEpoch}`;
     const news = `${follower.checkLog()} ${journal().isInstalled} ${epochs}`;
     if (!this.isRegistered || (onlyNews && news === this.#reportedNews)) return;
     this.#reportedNews = news;

@@ -17,7 +17,6 @@ import {
   parseAddress,
   sleep,
 } from '../../../runtime/mod.ts';
-import { Site } from '../../features/site/site.ts';
 import type { ElectionResult, Facts } from '../core-events.ts';
 import type { Elections } from '../elections.ts';
 import {
@@ -30,6 +29,7 @@ import {
   withoutAnswer,
 } from '../members.ts';
 import type { Replication } from '../replication.ts';
+import { claimStore, hasTwoSites } from '../site-state.ts';
 import { ControllerRegistration, type GroupState, stateOf } from './controller-registration.ts';
 import { Controllers, isRefusal, UNSURE_MS } from './controllers.ts';
 import { SyncStateSet } from './sync-state-set.ts';
@@ -50,7 +50,6 @@ const LISTING_MS = 3000;
 export class ControllerElections implements Elections {
   contact: Facts['contact'] = 'electors';
   readonly quorum: SyncStateSet;
-  readonly site: Site;
   readonly countDisks: ReturnType<typeof diskCounter>;
   readonly handlers: Elections['handlers'] = {
     NOTIFY_BROKER_ROLE_CHANGED: (request) => {
@@ -76,7 +75,7 @@ export class ControllerElections implements Elections {
   #full: readonly number[] = [];
 
   constructor(replication: Replication) {
-    const { epochs, store } = replication;
+    const { config, epochs, role, state, store } = replication;
     this.#replication = replication;
     if (store.rawLog.endsWithEntries && store.rawLog.lastEntry() !== undefined) {
       epochs.adoptTerms(store);
@@ -90,15 +89,10 @@ export class ControllerElections implements Elections {
       onRefused: () => this.refresh(),
       onChanged: () => void recallOthers(),
     });
-    this.site = new Site(replication);
-    this.site.recoveryPoint.askControllers = () => this.refresh();
-    this.site.askForGeneration = () => this.#registration.askForGeneration();
-    this.#registration = new ControllerRegistration(
-      replication,
-      this.#controllers,
-      this.quorum,
-      this.site,
-    );
+    claimStore(config, state);
+    // Until the site has heard of the other one, this broker does not know which is the primary.
+    role.isStandby = hasTwoSites(config, state);
+    this.#registration = new ControllerRegistration(replication, this.#controllers, this.quorum);
     // Drop the epochs that start after the end of the log, which a power cut may have shortened.
     epochs.cutAt(store.writtenEnd + 1);
     this.countDisks = diskCounter(replication, recallOthers);
@@ -129,7 +123,7 @@ export class ControllerElections implements Elections {
     every(TICK_MS, () => {
       this.#replication.tick(TICK_MS);
       if (this.#replication.isLeading) this.quorum.update();
-      this.site.tick();
+      this.#replication.parts.site()?.tick();
       this.#registration.sendHeartbeat({ onlyNews: true });
     });
     this.refresh();
@@ -147,7 +141,7 @@ export class ControllerElections implements Elections {
     else if (isElected && isLeading) this.#leadOn(state);
     else if (isNew || this.#isDetached) this.#lose(state);
     this.#isDetached = false;
-    this.site.tick();
+    this.#replication.parts.site()?.tick();
     // Send a heartbeat at once: the controllers may be waiting to learn where this broker's log ends.
     if (!core.isElected) this.quorum.epoch = state.syncStateSetEpoch;
     this.#registration.sendHeartbeat({ onlyNews: true });
@@ -180,6 +174,10 @@ export class ControllerElections implements Elections {
     return this.#replication.ownId === chosen;
   }
 
+  askForGeneration(): Promise<number> {
+    return this.#registration.askForGeneration();
+  }
+
   /** Whether the decision is older than this broker's epoch or the last group epoch in its log. */
   #isOutdated({ masterBrokerId, masterEpoch }: GroupState): boolean {
     const { core, epochs, hasRole, runtime, state } = this.#replication;
@@ -202,7 +200,7 @@ export class ControllerElections implements Elections {
     this.quorum.begin(state);
     if (state.mayLackTail === true) this.#replication.state.noteLack('lost');
     if (this.quorum.wantsMajority) this.#controllers.checkVersions();
-    if (!this.site.mayServe(masterEpoch)) {
+    if (this.#replication.parts.site()?.mayServe(masterEpoch) === false) {
       this.#replication.standBy(masterEpoch);
       return;
     }
@@ -280,7 +278,7 @@ export class ControllerElections implements Elections {
     this.#warning = undefined;
     this.contact = 'electors';
     if (!isRegistered) return;
-    if (this.#registration.isElected(state)) this.site.recoveryPoint.noteElected(asOfMs);
+    if (this.#registration.isElected(state)) this.#replication.parts.site()?.onStillElected(asOfMs);
     this.quorum.settle(asOfMs, state.syncStateSetEpoch);
     this.#replication.step({ kind: 'upToDate', asOfMs });
   }

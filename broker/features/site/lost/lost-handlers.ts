@@ -22,13 +22,13 @@ import { RemoteRefusal } from '../../../../remoting/mod.ts';
 import { NetworkError } from '../../../../runtime/mod.ts';
 import type { TailRange } from '../../../../store/mod.ts';
 import type { GroupHandlers } from '../../../replication/elections.ts';
-import { requireOtherSite, type SiteParts } from '../site-handlers.ts';
+import { type HandlerParts, requireOtherSite } from '../site-handlers.ts';
 import { classify, type LostRecord } from './kinds.ts';
 import { type ResendParts, storeLost } from './resend.ts';
 
 const STORE_MS = 20_000;
 
-type Parts = ResendParts & SiteParts;
+type Parts = ResendParts & HandlerParts;
 
 export function lostHandlers(parts: Parts): GroupHandlers {
   const { site } = parts;
@@ -55,7 +55,7 @@ export function lostHandlers(parts: Parts): GroupHandlers {
 
     STORE_LOST_MESSAGES: async (request) => {
       if (!isOfOwnGroup(parts, request.command)) requireOtherSite(parts, request);
-      const { brokerName } = parts.replication.config;
+      const { brokerName } = parts.config;
       if (request.header.brokerName !== brokerName) {
         const reason = `they are of ${request.header.brokerName}, this is ${brokerName}`;
         throw new Failure('IllegalOperation', `Cannot store lost messages: ${reason}`);
@@ -77,7 +77,7 @@ export function lostInfo(site: Parts['site']): Record<string, string> {
 }
 
 /** Whether the caller is a replica of this group, which has elections and only one site. */
-function isOfOwnGroup({ isFromBroker, replication: { config }, site }: Parts, command: Command) {
+function isOfOwnGroup({ config, isFromBroker, site }: Parts, command: Command) {
   if (site === undefined || config.otherSiteAddr.length > 0) return false;
   return isFromBroker(command) || !config.authenticationEnabled;
 }
@@ -116,13 +116,13 @@ function describe({ kind, queueId, record, topic }: LostRecord): LostMessage[] {
 }
 
 async function sendToPrimary(parts: Parts, body: Buffer): Promise<Buffer> {
-  const { replication, site } = parts;
+  const { config, role, site } = parts;
   if (body.length === 0) return resendResult.encode({ counts: new Map(), problems: new Map() });
-  if (replication.role.isMaster) return resendResult.encode(await storeLost(parts, body));
+  if (role.isMaster) return resendResult.encode(await storeLost(parts, body));
   const { address, client } = site?.pathToPrimary ?? {};
   if (address === undefined || client === undefined) refuse('the primary does not answer');
   try {
-    const header = { brokerName: replication.config.brokerName };
+    const header = { brokerName: config.brokerName };
     const request = { header, body, timeoutMs: STORE_MS, what: 'store them' };
     return (await client.request(address, brokerRequests.STORE_LOST_MESSAGES, request)).body;
   } catch (error) {

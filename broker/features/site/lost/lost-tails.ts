@@ -10,9 +10,8 @@ import type { LostTail } from '../../../../protocol/bodies/mod.ts';
 import { Failure } from '../../../../protocol/mod.ts';
 import { SampledWarning } from '../../../../runtime/mod.ts';
 import { requireDiskError, type TailRange } from '../../../../store/mod.ts';
-import type { Replication } from '../../../replication/replication.ts';
 import type { LostPage } from './earlier-part.ts';
-import { Tail, type TailParts, type TierAccess } from './tail.ts';
+import { Tail, type TailParts } from './tail.ts';
 import type { TailSurvey } from './tail-survey.ts';
 
 const SAVING = 'This broker saves the messages that the new master lacks';
@@ -20,29 +19,21 @@ const NO_ROOM =
   'This broker cannot save the messages that the new master lacks, and so does not follow it. Give it more disk space, or see `gantry admin site lost`';
 
 export class LostTails {
-  readonly #replication: Replication;
+  readonly #parts: TailParts;
   readonly #warning: SampledWarning;
-  #tails: Tail[] = [];
+  #tails: Tail[];
   /** The tail that the log still has, and why it cannot be cut yet. */
   #newest: { readonly tail: Tail; obstacle: string | undefined } | undefined;
   /** Runs reads, copies and removals one at a time. */
   #work = Promise.resolve();
 
-  constructor(replication: Replication) {
-    this.#replication = replication;
-    this.#warning = new SampledWarning(replication.runtime, NO_ROOM);
-  }
-
-  /** Call this before the broker listens. */
-  start(tier: TierAccess): void {
-    const replication = this.#replication;
-    const isWanted = (tail: Tail): boolean => this.#isWanted(tail);
-    const parts = { ...tier, replication, isWanted };
-    this.#tails = this.#files.list().map((range) => new Tail(parts, range));
+  constructor(parts: Omit<TailParts, 'isWanted'>) {
+    this.#parts = { ...parts, isWanted: (tail) => this.#isWanted(tail) };
+    this.#warning = new SampledWarning(parts.runtime, NO_ROOM);
+    this.#tails = this.#files.list().map((range) => new Tail(this.#parts, range));
     this.#files.heldFrom = () =>
       this.#all.find(({ place }) => place === 'log')?.range.from ?? Number.POSITIVE_INFINITY;
-    replication.follower.keepTail = (fork) => this.#keep(parts, fork);
-    replication.atStop?.push(() => this.#work);
+    parts.replica.atStop(() => this.#work);
     this.#enqueue(() => this.#files.removeUnfinished());
     for (const tail of this.#tails) this.#enqueue(() => tail.scan());
   }
@@ -74,6 +65,26 @@ export class LostTails {
     return { survey: tail.survey, ...(await tail.read(offset, wantsRecalls)) };
   }
 
+  /** See `SiteHooks.keepTail`. */
+  keep(fork: number): string | undefined {
+    const range = this.#rangeFrom(Math.max(fork, findLogStart(this.#parts)));
+    const known = this.#newest && isSame(this.#newest.tail.range, range) ? this.#newest : undefined;
+    if (known !== undefined && known.obstacle !== NO_ROOM) return known.obstacle;
+    if (this.#find(range)?.place === 'copy') return undefined;
+    const tail = known?.tail ?? new Tail(this.#parts, range, fork);
+    const newest = (this.#newest = { tail, obstacle: SAVING as string | undefined });
+    this.#tails = [...this.#tails.filter(({ place }) => place === 'copy'), tail];
+    this.#enqueue(async () => {
+      try {
+        await this.#save(tail);
+      } finally {
+        newest.obstacle &&= NO_ROOM;
+        await this.#files.removeUnfinished();
+      }
+    });
+    return this.#hasRoom(tail) ? (known?.obstacle ?? SAVING) : NO_ROOM;
+  }
+
   /** Discards a tail. Throws `DiskError`. */
   discard(range: TailRange): void {
     const tail = this.#find(range);
@@ -82,7 +93,7 @@ export class LostTails {
     const folders = tail.ownFolders;
     if (folders.length > 0) {
       const text = 'Gave up lost messages: their objects stay in the bucket';
-      this.#replication.runtime.log.info(text, { folders });
+      this.#parts.runtime.log.info(text, { folders });
     }
     this.#tails = this.#tails.filter((other) => other !== tail);
     this.#allowCut(tail);
@@ -90,7 +101,7 @@ export class LostTails {
   }
 
   get #files() {
-    return this.#replication.store.rawLog.lostFiles;
+    return this.#parts.store.rawLog.lostFiles;
   }
 
   /** The valid tails. An unsaved tail is invalid once the log has changed, as after a promotion. */
@@ -105,32 +116,13 @@ export class LostTails {
   }
 
   #rangeFrom(from: number): TailRange {
-    const { epochs, store } = this.#replication;
+    const { replica, store } = this.#parts;
     const end = store.writtenEnd;
-    return { epoch: Math.max(0, epochs.at(end - 1)?.epoch ?? 0), from, end };
-  }
-
-  #keep(parts: TailParts, fork: number): string | undefined {
-    const range = this.#rangeFrom(Math.max(fork, findLogStart(parts)));
-    const known = this.#newest && isSame(this.#newest.tail.range, range) ? this.#newest : undefined;
-    if (known !== undefined && known.obstacle !== NO_ROOM) return known.obstacle;
-    if (this.#find(range)?.place === 'copy') return undefined;
-    const tail = known?.tail ?? new Tail(parts, range, fork);
-    const newest = (this.#newest = { tail, obstacle: SAVING as string | undefined });
-    this.#tails = [...this.#tails.filter(({ place }) => place === 'copy'), tail];
-    this.#enqueue(async () => {
-      try {
-        await this.#save(tail);
-      } finally {
-        newest.obstacle &&= NO_ROOM;
-        await this.#files.removeUnfinished();
-      }
-    });
-    return this.#hasRoom(tail) ? (known?.obstacle ?? SAVING) : NO_ROOM;
+    return { epoch: Math.max(0, replica.findLogEpoch(end - 1) ?? 0), from, end };
   }
 
   #hasRoom({ copyBytes }: Tail): boolean {
-    return this.#files.hasRoom(copyBytes, this.#replication.store.forcedCleaningRatio);
+    return this.#files.hasRoom(copyBytes, this.#parts.store.forcedCleaningRatio);
   }
 
   async #save(tail: Tail): Promise<void> {
@@ -139,7 +131,7 @@ export class LostTails {
     if (tail.isEmpty) this.discard(tail.range);
     else if (!this.#hasRoom(tail)) this.#warning.raise({ bytes: tail.copyBytes });
     else if (await tail.save()) {
-      this.#replication.runtime.log.warn(
+      this.#parts.runtime.log.warn(
         'Saved what the new master lacks: see `gantry admin site lost`',
         { ...tail.range, messages: tail.summary?.messages },
       );
@@ -148,25 +140,25 @@ export class LostTails {
   }
 
   #isWanted(tail: Tail): boolean {
-    return !this.#replication.isStopped() && this.#all.includes(tail);
+    return !this.#parts.replica.isStopped() && this.#all.includes(tail);
   }
 
   #allowCut(tail: Tail): void {
     if (this.#newest?.tail !== tail || this.#newest.obstacle === undefined) return;
     this.#newest.obstacle = undefined;
-    this.#replication.follower.reconnect('its log can be cut now');
+    this.#parts.replica.reconnect('its log can be cut now');
   }
 
   #enqueue(job: () => Promise<void>): void {
     this.#work = this.#work.then(job).catch((error: unknown) => {
       const facts = { error: requireDiskError(error) };
-      this.#replication.runtime.log.warn('Cannot change the folder gantry-lost', facts);
+      this.#parts.runtime.log.warn('Cannot change the folder gantry-lost', facts);
     });
   }
 }
 
 /** The first log offset that the disk or the bucket has. */
-function findLogStart({ catalog, replication: { store } }: TailParts): number {
+function findLogStart({ catalog, store }: TailParts): number {
   return Math.min(store.minOffset, catalog.files[0]?.start ?? store.minOffset);
 }
 

@@ -17,7 +17,6 @@ import {
   UNDECIDED_TOPICS,
   WHOLE_BATCH,
 } from '../../../../protocol/mod.ts';
-import type { Replication } from '../../../replication/replication.ts';
 import type { DelayTopic } from '../../../send/delays/delay-topic.ts';
 import { readTimed } from '../../../send/timers/timed-message.ts';
 import type { TimerTopic } from '../../../send/timers/timer-topic.ts';
@@ -30,14 +29,14 @@ import { type Destination, isTemporary, ownTopic, type Target } from '../../../s
 import { newestPart } from '../../../tables/topics/logical-queue.ts';
 import type { Topic } from '../../../tables/topics/topic.ts';
 import type { Topics } from '../../../tables/topics/topics.ts';
+import type { BrokerParts } from '../parts.ts';
 import { classify, hasCopies, isCommitted, KINDS, type LostRecord } from './kinds.ts';
 import { idOf, KnownMessages, originOf } from './known-messages.ts';
 
 /** Properties that are removed before a resend, because the store sets them. */
 const PLACES = [PROPERTY.INNER_NUM, PROPERTY.INNER_BASE, PROPERTY.INNER_MULTI_QUEUE_OFFSET];
 
-export interface ResendParts {
-  readonly replication: Replication;
+export interface ResendParts extends BrokerParts {
   readonly admission: Admission;
   readonly intake: Intake;
   readonly topics: Topics;
@@ -48,7 +47,7 @@ export interface ResendParts {
 
 /** Stores the messages, and resolves when they are as safe as normally sent messages. */
 export async function storeLost(parts: ResendParts, records: Buffer): Promise<ResendResult> {
-  const { config, journal, role, store } = parts.replication;
+  const { config, journal, role, store } = parts;
   if (!role.isMaster) requirePutOk('fenced', config);
   parts.admission.require();
   if (parts.admission.hold !== undefined) requirePutOk('busy', config);
@@ -68,7 +67,7 @@ export async function storeLost(parts: ResendParts, records: Buffer): Promise<Re
   }
   // Check again, because a write that failed meanwhile has dropped its messages.
   if (!store.isWritable) requirePutOk('notWritable', config);
-  await journal().safe();
+  await journal.safe();
   return { counts, problems };
 }
 
@@ -99,7 +98,7 @@ function hasQueue({ mapping, queuesMax }: Topic, { queueId }: LostRecord): boole
 /** Commits the half message on this primary. Undefined if that message is missing or has expired. */
 function commitHere(parts: ResendParts, known: KnownMessages, lost: LostRecord) {
   if (!isCommitted(lost)) return undefined;
-  const { config, store } = parts.replication;
+  const { config, store } = parts;
   const half = findMessage(store, known.find(lost, HALF_TOPIC) ?? -1);
   if (half === undefined) return undefined;
   if (!parts.transactions.isOpen(half)) {
@@ -126,13 +125,13 @@ function storeCopy(parts: ResendParts, lost: LostRecord, target: Target): Resend
   for (const name of PLACES) properties.delete(name);
   const copy = copyOf(record, destinationOf(parts, lost, target, properties));
   const status = storeMessage(parts.intake, copy, isBatch ? messagesIn(record).length : 0);
-  if (isTemporary(status)) requirePutOk(status, parts.replication.config);
+  if (isTemporary(status)) requirePutOk(status, parts.config);
   return status === 'stored' ? 'sent' : 'refused';
 }
 
 /** A message keeps its due time. If that time has passed, the message goes to its queue at once. */
 function destinationOf(
-  { delayTopic, replication: { config, runtime }, timerTopic, topics }: ResendParts,
+  { config, delayTopic, runtime, timerTopic, topics }: ResendParts,
   { kind, record }: LostRecord,
   target: Target,
   properties: PropertyList,

@@ -2,9 +2,9 @@
 import type { TailSummary, TieredFile } from '../../../../protocol/bodies/mod.ts';
 import { backOffMs, sleep } from '../../../../runtime/mod.ts';
 import type { TailRange } from '../../../../store/mod.ts';
-import type { Replication } from '../../../replication/replication.ts';
 import type { TierCatalog } from '../../tier/catalog.ts';
 import type { ReadHistory } from '../../tier/log-order.ts';
+import type { SiteParts } from '../parts.ts';
 import { EarlierPart, type LostPage } from './earlier-part.ts';
 import { type EarlierSource, findInStore, findSaved, saveSource } from './earlier-source.ts';
 import { TailSurvey } from './tail-survey.ts';
@@ -16,8 +16,7 @@ export interface TierAccess {
   readonly readHistory: ReadHistory;
 }
 
-export interface TailParts extends TierAccess {
-  readonly replication: Replication;
+export interface TailParts extends SiteParts, TierAccess {
   /** False once the tail is discarded or invalid, or the broker stops. */
   readonly isWanted: (tail: Tail) => boolean;
 }
@@ -38,7 +37,7 @@ export class Tail {
     this.#parts = parts;
     this.range = range;
     this.#fork = fork;
-    const { minOffset } = parts.replication.store;
+    const { minOffset } = parts.store;
     const firstFile = fork === undefined ? this.#files.findFirstFile(range) : minOffset;
     this.#logStart = Math.max(range.from, firstFile);
   }
@@ -78,8 +77,9 @@ export class Tail {
 
   /** Reads what is on the disk. The bucket is read in the background, so no outage delays the cut. */
   async scan(): Promise<void> {
-    const { clock, internalErrors } = this.#parts.replication.runtime;
-    const [survey, { end, from }] = [new TailSurvey(), this.range];
+    const { clock, internalErrors } = this.#parts.runtime;
+    const survey = new TailSurvey();
+    const { end, from } = this.range;
     for (let at = this.#logStart; at < end;) {
       await sleep(clock, 1);
       if (!this.#isWanted()) return;
@@ -101,7 +101,9 @@ export class Tail {
 
   /** Resolves with whether the copy is complete. Rejects with `DiskError`. */
   async save(): Promise<boolean> {
-    const [earlier, files, { range }] = [this.#earlier, this.#files, this];
+    const earlier = this.#earlier;
+    const files = this.#files;
+    const { range } = this;
     if (earlier !== undefined) await saveSource(files, range, earlier.source, this.#isWanted);
     if (!(await files.save(range, this.#logStart, this.#isWanted))) return false;
     if (earlier !== undefined) {
@@ -118,26 +120,26 @@ export class Tail {
   }
 
   get #files() {
-    return this.#parts.replication.store.rawLog.lostFiles;
+    return this.#parts.store.rawLog.lostFiles;
   }
 
   readonly #isWanted = (): boolean => this.#parts.isWanted(this);
 
   async #findSource(): Promise<EarlierSource | undefined> {
-    const { catalog, replication } = this.#parts;
+    const { catalog, store } = this.#parts;
     if (this.#fork === undefined) return findSaved(this.#files, this.range);
-    return await findInStore(replication.store, catalog.files, this.#fork, this.#isWanted);
+    return await findInStore(store, catalog.files, this.#fork, this.#isWanted);
   }
 
   #findPrimaryCatalog(): TierAccess['catalog'] | undefined {
-    const { epochs, journal, role, store } = this.#parts.replication;
-    const isReplaced = (epochs.last?.epoch ?? -1) > this.range.epoch;
-    const isCurrent = () => role.isMaster || (journal().isInstalled && !journal().needsSnapshot);
+    const { journal, replica, role, store } = this.#parts;
+    const isReplaced = (replica.lastLogEpoch ?? -1) > this.range.epoch;
+    const isCurrent = () => role.isMaster || (journal.isInstalled && !journal.needsSnapshot);
     return isReplaced && store.withoutEnding(isCurrent) ? this.#parts.catalog : undefined;
   }
 
   async #count(earlier: EarlierPart): Promise<void> {
-    const { clock } = this.#parts.replication.runtime;
+    const { clock } = this.#parts.runtime;
     let repeats = 0;
     while (this.#isWanted() && !(await earlier.count(this.#isWanted))) {
       await sleep(clock, backOffMs(COUNT_PAUSES, repeats++));

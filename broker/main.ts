@@ -14,7 +14,7 @@ import { fitLogFiles } from './kernel/log-file-size.ts';
 import { BrokerServer } from './kernel/server.ts';
 import { servicesOf, startServices } from './kernel/services.ts';
 import { followSettings } from './kernel/settings.ts';
-import type { Replication } from './replication/replication.ts';
+import type { ReplicationView } from './replication/replication.ts';
 import { readGroupSize } from './replication/state/state-file.ts';
 import type { BrokerRole } from './storing/role.ts';
 import { storeOptions } from './storing/store-options.ts';
@@ -32,7 +32,7 @@ export interface Broker extends Shown, AsyncDisposable {
   readonly role: BrokerRole;
   /** The broker's message store, for tools in the same process. */
   readonly store: MessageStore;
-  readonly replication: Replication;
+  readonly replication: ReplicationView;
   /** Whether the broker is running and clients can find it. */
   ready(): boolean;
   /** Applies new values of live options. The broker's file stays as it is. */
@@ -78,7 +78,7 @@ export async function startBroker(
     requests: Object.keys(server.handlers),
     role,
     store,
-    replication,
+    replication: replication.inspect(),
     ready: () =>
       closing === undefined &&
       replication.hasRole &&

@@ -4,7 +4,7 @@
  */
 
 import { MetricsRegistry, meter, parseLabels, showInternalErrors } from '../../metrics/mod.ts';
-import { type Host, METADATA_JOURNAL_TOPIC, parseIp } from '../../protocol/mod.ts';
+import { type Host, parseIp } from '../../protocol/mod.ts';
 import {
   bufferBytesMaxOf,
   type NoteRefusal,
@@ -30,8 +30,7 @@ import { RebalanceNotices } from '../clients/rebalance-notices.ts';
 import type { BrokerConfig } from '../config.ts';
 import { type BrokerMeter, brokerMetrics } from '../metrics.ts';
 import { Registration } from '../replication/registration/registration.ts';
-import { repairCompacted } from '../replication/repair/compacted-repair.ts';
-import { recordSource } from '../replication/repair/record-source.ts';
+import { openGroup, type ReplicaGroup } from '../replication/replica-group.ts';
 import { chargeOwners, createShares } from '../security/tenants/shares.ts';
 import { logAccessOf } from '../security/users/log-access.ts';
 import { Owners } from '../security/users/owners.ts';
@@ -51,7 +50,6 @@ import { findMessage } from '../storing/store-message.ts';
 import { LargeBodies } from '../tables/files/large-bodies.ts';
 import { dropTopic } from './deletions.ts';
 import type { AllHandlers, Features, StartOptions } from './hooks.ts';
-import { openGroup, type ReplicaGroup } from './replica-group.ts';
 import { timeSends } from './request-times.ts';
 import { type KernelTables, openTables } from './tables.ts';
 
@@ -144,6 +142,8 @@ export function openKernel(
     journal: () => journal,
     site: () => features.answer('site'),
     logAccess: () => logAccessOf(config, tables.users),
+    isListed: () => registration.isListed,
+    findMembers: (names, ownId) => otherBrokers.findMembers(names, ownId),
     ports: {
       onMaster(isFirst) {
         for (const onElected of features.all('onElected')) onElected();
@@ -152,7 +152,6 @@ export function openKernel(
       onCutOff() {
         for (const onCutOff of features.all('onCutOff')) onCutOff();
       },
-      isListed: () => registration.isListed,
     },
   });
   const grouped = { ...base, ...tables, ...group };
@@ -173,7 +172,7 @@ export function openKernel(
     routeFields: () => features.answer('routeFields')?.(),
     isHeld: () => storing.escaped.isAwaited,
     // Used only with configured roles. With elections, a name server may still list a former master.
-    onMaster: (master) => group.configured?.elections.onRegistered(master),
+    onMaster: (master) => group.configured?.onRegistered(master),
   });
   const kernel: Kernel = {
     ...grouped,
@@ -191,7 +190,7 @@ export function openKernel(
     findArchive,
     largeBodies: new LargeBodies(clock, noteRefusal),
   };
-  repairFromOthers(kernel);
+  group.replication.repairFromOthers();
   followRole(kernel);
   return kernel;
 }
@@ -275,7 +274,7 @@ function createStoring(
   // Send to the replicas first, so that they work while this broker answers its clients. Their
   // acknowledgements can then arrive by the next turn.
   sendPath.on('afterRelease', () => {
-    if (intake.waiting > 0) replication.replicas.send();
+    if (intake.waiting > 0) replication.sendToReplicas();
   });
   return { admission, answer, sent, intake, sendPath, shares, escaped: new TakenEscapes() };
 }
@@ -309,30 +308,6 @@ function createClients(parts: Grouped, elsewhere: GroupsElsewhere): Clients {
   };
 }
 
-/** Lets the store repair its log from other brokers. With fixed roles, the name servers list them. */
-function repairFromOthers({
-  config,
-  features,
-  otherBrokers,
-  replication,
-  role,
-  store,
-}: Kernel): void {
-  const { brokerClusterName: clusterName, brokerId, brokerName } = config;
-  // `undefined` means that the other brokers are unknown. A master without a journal has never had a
-  // slave, so for such a master the list is known to be empty.
-  const findRegistered = async () =>
-    (await otherBrokers.findMembers({ brokerName, clusterName }, brokerId)) ??
-    (brokerId === 0 && !store.topicNames.has(METADATA_JOURNAL_TOPIC) ? [] : undefined);
-  if (!replication.hasElections) replication.findOthers = findRegistered;
-  const findPrimarySite = (): string | undefined => {
-    const address = role.isStandby ? features.answer('site')?.otherAddress : undefined;
-    return address && formatAddress(address);
-  };
-  store.rawLog.repairFrom(recordSource(replication, findPrimarySite));
-  repairCompacted(replication);
-}
-
 const DEPOSED = 'service not available now: this broker is no longer the master';
 
 /** The services of a role start in this order, before those of features, which need the journal. */
@@ -340,14 +315,14 @@ function followRole(kernel: Kernel): void {
   const { groupLocks, intake, journal, lostOffsets, registration, replication, role } = kernel;
   role.whileMaster(journal.masterSide);
   role.whileMaster(lostOffsets);
-  role.whileMaster(replication.replicas);
+  role.whileMaster(replication.masterSide);
   role.whileSlave({ start: () => groupLocks?.pause(), stop: () => groupLocks?.resume() });
-  role.whileSlave(replication.follower);
+  role.whileSlave(replication.slaveSide);
   role.onChange(() => {
     if (!role.isMaster) intake.refuse(0, DEPOSED);
     registration.refresh();
   });
-  const neededFrom = (): number => replication.replicas.neededFrom();
+  const neededFrom = (): number => replication.findNeededOffset();
   kernel.store.keepFor({ name: 'replicas', givesWay: true, neededFrom });
 }
 

@@ -114,7 +114,7 @@ function findRefusal(kernel: Kernel, kind: Kind): string | undefined {
   if (kind === 'commit') return undefined;
   if (!role.isMaster) return 'this broker is a slave, ask its master';
   // Refuse even a renewal: a new master may let the lock expire and give it to another consumer.
-  if (kind === 'lock' && replication.core.mayBeDeposed(replication.elections)) {
+  if (kind === 'lock' && replication.mayBeDeposed) {
     return 'this broker is cut off from its group';
   }
   // Refuse locks if the log is empty and too few replicas are in sync. This broker may be master only

@@ -66,7 +66,7 @@ export class BrokerServer {
     const handlers = handlersOf(kernel) as AllHandlers;
     this.#serving = { handlers, guard, reads };
     const { access } = guard;
-    await replication.elections.listen?.((port, served) => {
+    await replication.listen((port, served) => {
       const options = { ...portOptions(kernel, port), bufferBytesMax: BUFFER_BYTES_MIN };
       return RemotingServer.listen(runtime, options, { ...served, ...(access && { access }) });
     });

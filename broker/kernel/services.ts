@@ -6,7 +6,6 @@
  * The store and the ports are opened before the services start, because opening them takes time and
  * can fail.
  */
-import { Failure } from '../../protocol/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
 import type { Service, Stage } from './hooks.ts';
 import type { Kernel } from './kernel.ts';
@@ -22,8 +21,8 @@ export function servicesOf(kernel: Kernel): Service[] {
   return [
     // Further ports stop last, so that they can relay clients to the master until the very end.
     ...stage('ports'),
-    { stop: () => store.close(() => replication.state.note({ stoppedAt: store.writtenEnd })) },
-    { stop: () => replication.follower.client.close() },
+    { stop: () => store.close(() => replication.noteCleanStop()) },
+    { stop: () => replication.close() },
     { stop: () => otherBrokers.close() },
     {
       start() {
@@ -49,7 +48,7 @@ export function servicesOf(kernel: Kernel): Service[] {
     // Stops before `role`, because `role` disconnects the slaves, and pending sends still need them.
     { stop: () => waitForAnswers(kernel) },
     ...stage('lastAnswers'),
-    { start: () => replication.elections.start(), stop: () => replication.stop() },
+    { start: () => replication.start(), stop: () => replication.stop() },
     // Stops early, so that the broker leaves the routes and clients use other brokers. With elections,
     // the first master starts it, because a broker without a role must not be in a route.
     {
@@ -62,7 +61,7 @@ export function servicesOf(kernel: Kernel): Service[] {
     // Stops before them, so that the broker refuses new messages and the held requests that they wake.
     { stop: () => admission.stop() },
     // The first step of a stop: a master hands over its role while everything still works.
-    { stop: () => handOver(kernel) },
+    { stop: () => replication.handOverToStop() },
   ];
 }
 
@@ -89,15 +88,4 @@ async function waitForAnswers(kernel: Kernel): Promise<void> {
     !journal.isFlushed;
   const untilMs = clock.monotonicMs() + ANSWERS_WAIT_MS;
   while (isBusy() && clock.monotonicMs() < untilMs) await sleep(clock, ANSWERS_POLL_MS);
-}
-
-async function handOver({ log, replication, role }: Kernel): Promise<void> {
-  const { isElected, isStandingBy } = replication.core;
-  if (!isStandingBy && !(isElected && role.isMaster)) return;
-  try {
-    await replication.handOver();
-  } catch (error) {
-    if (!(error instanceof Failure)) throw error;
-    log.warn('No other broker has taken over', { reason: error.message });
-  }
 }

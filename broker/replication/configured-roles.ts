@@ -2,14 +2,15 @@
  * Roles without elections: `brokerRole` says which broker is the master, and name servers give its
  * address. A SYNC_MASTER answers a sender when `inSyncReplicas` brokers have the message. Consumers do
  * not wait for slaves, so a manual failover can remove messages that consumers have already read
- * (`../offsets/lost-offsets.ts`).
+ * (`../clients/lost-offsets/`).
  */
-import { Failure } from '../../protocol/mod.ts';
+import { Failure, METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
 import { type Address, parseAddress } from '../../runtime/mod.ts';
-import type { Elections } from './elections.ts';
+import type { LogLoss } from '../clients/lost-offsets/loss-watch.ts';
+import type { ElectionParts, Elections } from './elections.ts';
+import type { Others } from './members.ts';
 import type { Quorum } from './quorum.ts';
 import type { MasterAddresses } from './registration/registration.ts';
-import type { Replication } from './replication.ts';
 
 const SAVE_MS = 1000;
 
@@ -19,7 +20,18 @@ export interface FollowedMaster {
   readonly startMs: number | undefined;
 }
 
+/** Asks the name servers for the brokers of a group, except the one with `ownId`. */
+export type FindMembers = (
+  group: { readonly brokerName: string; readonly clusterName: string },
+  ownId: number,
+) => Promise<Others>;
+
+/** What a master and its slaves may use to replace each other without elections. */
+export type ConfiguredPort = Omit<ConfiguredRoles, keyof Elections> &
+  Pick<ConfiguredRoles, 'isSync' | 'mayLackTail' | 'startMs'>;
+
 export class ConfiguredRoles implements Elections {
+  readonly ownId = 0;
   readonly contact = 'electors';
   readonly peers = [];
   readonly handlers: Elections['handlers'] = {
@@ -33,18 +45,29 @@ export class ConfiguredRoles implements Elections {
   readonly startMs: number;
   /** Whether this master may have lost acknowledged messages that only its slaves have. */
   readonly mayLackTail: boolean;
-  readonly #replication: Replication;
-  readonly #quorum = { voters: [], votes: 0, copies: 1, inSyncMin: 1, electable: [] };
+  readonly lossAtStart: LogLoss | undefined;
+  readonly quorum: Quorum;
+  readonly #parts: ElectionParts;
+  readonly #findMembers: FindMembers;
   #aliveCount = Number.POSITIVE_INFINITY;
 
-  constructor(replication: Replication) {
-    const { config, core, follower, runtime, state } = replication;
-    this.#replication = replication;
+  constructor(parts: ElectionParts, findMembers: FindMembers) {
+    const { config, follower, runtime, state } = parts;
+    this.#parts = parts;
     this.startMs = runtime.clock.wallMs();
-    // Configured roles count as a single election, in epoch 0.
-    core.epoch = 0;
-    this.#noteStart();
-    replication.atStop?.push(() => this.#saveAcknowledged());
+    this.#findMembers = findMembers;
+    const countCopies = (): number => this.copies;
+    this.quorum = {
+      voters: [],
+      votes: 0,
+      inSyncMin: 1,
+      electable: [],
+      get copies() {
+        return countCopies();
+      },
+    };
+    this.lossAtStart = this.#noteStart();
+    parts.lifetime.atStop(() => this.#saveAcknowledged());
     if (state.noteExit()) {
       runtime.log.warn(
         'This store leaves its group, because enableControllerMode is off. If the group goes on, it replaces what is stored here from now on',
@@ -67,39 +90,64 @@ export class ConfiguredRoles implements Elections {
 
   /** Whether this is a master that waits for slaves. */
   get isSync(): boolean {
-    const { brokerRole, inSyncReplicas } = this.#replication.config;
+    const { brokerRole, inSyncReplicas } = this.#parts.config;
     return brokerRole === 'SYNC_MASTER' && inSyncReplicas > 1;
   }
 
-  get quorum(): Quorum {
-    const { config } = this.#replication;
+  /** Number of brokers that must have a message before its sender is answered. */
+  get copies(): number {
+    const { config } = this.#parts;
     const { inSyncReplicas, minInSyncReplicas } = config;
-    const copies =
-      config.enableSlaveActingMaster && config.enableAutoInSyncReplicas
-        ? Math.max(minInSyncReplicas, Math.min(inSyncReplicas, this.inSyncCount))
-        : inSyncReplicas;
-    this.#quorum.copies = this.isSync ? copies : 1;
-    return this.#quorum;
+    if (!this.isSync) return 1;
+    return config.enableSlaveActingMaster && config.enableAutoInSyncReplicas
+      ? Math.max(minInSyncReplicas, Math.min(inSyncReplicas, this.inSyncCount))
+      : inSyncReplicas;
   }
 
   /** Number of brokers that are in sync, including this master. */
   get inSyncCount(): number {
-    return Math.min(this.#aliveCount, 1 + this.#replication.replicas.countInSync());
+    return Math.min(this.#aliveCount, 1 + this.#parts.driver.replicas.countInSync());
   }
 
   get lacksSlaves(): boolean {
-    return 1 + this.#replication.replicas.countInSync() < this.quorum.copies;
+    return 1 + this.#parts.driver.replicas.countInSync() < this.copies;
   }
 
   /** The master that this slave is connected to. This slave's log is a prefix of that master's log. */
   get followed(): FollowedMaster | undefined {
-    const { answer, link, master } = this.#replication.follower;
+    const { answer, link, master } = this.#parts.follower;
     return master && link && { address: master, startMs: answer.startMs };
   }
 
+  /** Infinite if this slave has no connection to its master. */
+  get masterSilentMs(): number {
+    return this.#parts.follower.link?.pulse.silentMs ?? Number.POSITIVE_INFINITY;
+  }
+
+  /** Whether this slave has messages that its master has lost. */
+  get hasOnlyCopy(): boolean {
+    return this.#parts.follower.lackingMaster !== undefined;
+  }
+
+  /** Whether the log has more than metadata. */
+  hasMessages(): boolean {
+    return this.#parts.follower.hasMessagesFrom(0);
+  }
+
+  /** A master without a journal has never had a slave, so it needs no name server to know that. */
+  async findOthers(): Promise<Others> {
+    const { config, store } = this.#parts;
+    const { brokerClusterName: clusterName, brokerId, brokerName } = config;
+    const listed = await this.#findMembers({ brokerName, clusterName }, brokerId);
+    const isAlone = brokerId === 0 && !store.topicNames.has(METADATA_JOURNAL_TOPIC);
+    return listed ?? (isAlone ? [] : undefined);
+  }
+
   start(): void {
-    const { config, every } = this.#replication;
-    if (config.brokerRole === 'SYNC_MASTER') every(SAVE_MS, () => this.#saveAcknowledged());
+    const { config, lifetime } = this.#parts;
+    if (config.brokerRole === 'SYNC_MASTER') {
+      lifetime.every(SAVE_MS, () => this.#saveAcknowledged());
+    }
   }
 
   elect(): never {
@@ -113,8 +161,9 @@ export class ConfiguredRoles implements Elections {
    * master.
    */
   onRegistered({ masterAddr = '', haServerAddr = '' }: MasterAddresses): void {
-    const { config, follower } = this.#replication;
-    const [master, log] = [parseAddress(masterAddr), parseAddress(haServerAddr)];
+    const { config, follower } = this.#parts;
+    const master = parseAddress(masterAddr);
+    const log = parseAddress(haServerAddr);
     const isOther = master !== undefined && follower.follow(master);
     if (log !== undefined && config.haMasterAddress === '') follower.followLog(log);
     // Reconnect, because a connection made before the master's address was known gets no metadata.
@@ -126,10 +175,10 @@ export class ConfiguredRoles implements Elections {
    * long time, and the new process may have messages that the earlier process lacked.
    */
   leaveOtherThan(startMs: number): void {
-    const { follower } = this.#replication;
+    const { follower } = this.#parts;
     const known = this.followed ?? follower.lackingMaster;
     if (known === undefined || known.startMs === startMs) return;
-    follower.lackingMaster = undefined;
+    follower.forgetLackingMaster();
     follower.reconnect();
   }
 
@@ -137,12 +186,12 @@ export class ConfiguredRoles implements Elections {
   countAlive(count: number): void {
     if (count === this.#aliveCount) return;
     this.#aliveCount = count;
-    this.#replication.schedule();
+    this.#parts.schedule();
   }
 
   /** Saves whether this former slave has been made master, and whether the log's end was lost. */
-  #noteStart(): void {
-    const { config, state, store } = this.#replication;
+  #noteStart(): LogLoss | undefined {
+    const { config, state, store } = this.#parts;
     const { origin, promotedAt } = state.saved;
     const { lacksLastFiles, maxOffset: logEnd, wasCrash } = store.facts();
     const isPromoted =
@@ -150,7 +199,7 @@ export class ConfiguredRoles implements Elections {
     const isNew = isPromoted || lacksLastFiles || (wasCrash && state.isNewBoot);
     const loss = isNew ? { logEnd, wallMs: Math.floor(this.startMs) } : state.saved.loss;
     state.note({ loss, promotedAt: isPromoted ? logEnd : promotedAt });
-    this.#replication.lastLoss = loss && { ...loss, isNew };
+    return loss && { ...loss, isNew };
   }
 
   /**
@@ -158,7 +207,8 @@ export class ConfiguredRoles implements Elections {
    * were written while no slave was connected would block a failover.
    */
   #saveAcknowledged(): void {
-    const { acknowledgedEnd, replicas, state } = this.#replication;
+    const { state } = this.#parts;
+    const { acknowledgedEnd, replicas } = this.#parts.driver;
     if (this.isSync) state.noteAcknowledged(Math.min(acknowledgedEnd, replicas.heldBy(1)));
   }
 }

@@ -69,7 +69,7 @@ export interface ElectionResult {
   readonly unsureMs?: number;
 }
 
-/** Actions that `replication.ts` must carry out, in order. */
+/** Actions that `driver.ts` must carry out, in order. */
 export type Effect = Readonly<
   /** Stop acknowledging to the former master at once, and copy the log from `master`. */
   | { kind: 'copyFrom'; master: Master | undefined }

@@ -1,6 +1,6 @@
 /**
  * The state machine that leads, follows and hands over. It is pure: an event and the present facts go
- * in, effects come out, and `replication.ts` carries them out. The electors (controllers or Raft)
+ * in, effects come out, and `driver.ts` carries them out. The electors (controllers or Raft)
  * choose the master and supply a quorum rule. A broker with a configured role gets no events.
  *
  * A failover:
@@ -28,7 +28,7 @@
  * becomes master if no other broker has more data (`members.ts`).
  *
  * The elected broker of a standby site stays a slave too, and begins no epoch. It copies the log of the
- * other site (`../site/`), passes it on to its replicas, and confirms it by the same quorum rule.
+ * other site (`../features/site/`), passes it on to its replicas, and confirms it by the same quorum rule.
  *
  * Replicas report what they have written, not synced, so a power failure may lose confirmed records.
  * `state/replica-state.ts` detects the power failure. Elections then wait for more brokers: see
@@ -90,7 +90,7 @@ interface HandOver {
 
 export class ReplicaCore {
   /** The newest epoch in which this process has had a role; -1 before the first. */
-  epoch = -1;
+  epoch: number;
   /** True once this broker is elected, even while a full disk keeps it from taking its role. */
   isElected = false;
   /** Whether clients should use another broker, because a send here would hang or be lost. */
@@ -100,8 +100,9 @@ export class ReplicaCore {
   #handOver: HandOver | undefined;
   #nextFaultMs = 0;
 
-  constructor(settings: Settings) {
+  constructor(settings: Settings, epoch = -1) {
     this.#settings = settings;
+    this.epoch = epoch;
   }
 
   step(event: Event, facts: Facts): Effect[] {
@@ -148,6 +149,11 @@ export class ReplicaCore {
     // Wait for possible successors too: controllers elect a successor without comparing logs.
     for (const { id } of office.successors) limit = Math.min(limit, replicas.endOf(id));
     return limit;
+  }
+
+  /** Without a role, a broker accepts no messages and is in no route. */
+  get hasRole(): boolean {
+    return this.epoch >= 0;
   }
 
   get isFeeding(): boolean {

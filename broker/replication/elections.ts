@@ -1,11 +1,14 @@
 /**
- * The interface of the part that chooses the master: `configured-roles.ts`, `../failover/elections.ts`
- * or `../dledger/elections.ts`. That part passes election results and ticks to `Replication.step`.
+ * The part that chooses the master: `configured-roles.ts`, `controllers/elections.ts` or
+ * `dledger/elections.ts`. It passes election results and ticks to the driver.
  */
 import type { brokerRequests } from '../../protocol/mod.ts';
 import type { Handlers, RemotingServer, ServerParts } from '../../remoting/mod.ts';
+import type { LogLoss } from '../clients/lost-offsets/loss-watch.ts';
 import type { ElectionResult, Facts } from './core-events.ts';
-import type { diskCounter } from './members.ts';
+import type { Driver } from './driver.ts';
+import type { Member } from './member.ts';
+import type { diskCounter, Others } from './members.ts';
 
 /** Opens an additional server that uses the broker's TLS settings and access check. */
 export type OpenPort = (
@@ -15,7 +18,28 @@ export type OpenPort = (
 
 export type GroupHandlers = Partial<Handlers<typeof brokerRequests>>;
 
+export interface ElectionParts extends Member {
+  readonly driver: Pick<Driver, Reading | 'handOver' | 'lead' | 'standBy' | 'step' | 'tick'>;
+}
+
+type Reading =
+  | 'acknowledgedEnd'
+  | 'inheritedEnd'
+  | 'isLeading'
+  | 'ownId'
+  | 'promisedEnd'
+  | 'replicas'
+  | 'requiredCopies';
+
+/** All parts of replication. */
+export interface Replica<Source extends Elections = Elections> extends Member {
+  readonly driver: Driver;
+  readonly elections: Source;
+}
+
 export interface Elections extends Pick<Facts, 'contact' | 'peers' | 'quorum'> {
+  /** The broker id to use as the slave of an elected master; 0 until the id is assigned. */
+  readonly ownId: number;
   /** Handlers that the elections provide. They replace those of `replication-handlers.ts`. */
   readonly handlers: GroupHandlers;
   /** A master with a configured role reports the next three fields to its slaves. */
@@ -24,6 +48,8 @@ export interface Elections extends Pick<Facts, 'contact' | 'peers' | 'quorum'> {
   readonly startMs?: number;
   /** Whether a configured master has fewer slaves than a message needs, so that waiting is useless. */
   readonly lacksSlaves?: boolean;
+  /** With configured roles: the last start that may have lost messages which consumers had read. */
+  readonly lossAtStart?: LogLoss | undefined;
   readonly term?: number;
   /** Whether a repair must wait for members whose addresses `findOthers` does not know yet. */
   readonly awaitsMembers?: boolean;
@@ -32,6 +58,7 @@ export interface Elections extends Pick<Facts, 'contact' | 'peers' | 'quorum'> {
   /** Opens the ports that elections need. Called before `start`. Rejects with a `NetworkError`. */
   listen?(open: OpenPort): Promise<void>;
   start(): void;
+  findOthers(): Promise<Others>;
   /** Asks the controllers for the state of the group now. */
   refresh?(): void;
   /** Asks for the election of `successor`, or of any other broker if no successor is given. */

@@ -69,19 +69,19 @@ export class Follower {
   lackingMaster: Prepared | undefined;
   /** The master's confirm offset, which comes with each frame of the log. */
   confirmedByMaster = 0;
+  /** The last epoch that may lack confirmed records, if the electors have reported one. */
   lossEpoch: number | undefined;
   /** Log offset from which this broker has replaced its own records with those of the other site. */
   cutOffset: number | undefined;
   /** Why the last attempt to follow the master failed; not set for network errors. */
   refusal: string | undefined;
-  /** Awaited before the log of a secured cluster is copied. */
-  onSecuredMaster = (): Promise<void> => Promise.resolve();
   readonly #parts: LinkParts;
   readonly #state: ReplicaState;
   readonly #group: Upstream;
   readonly #refusals: SampledWarning;
   #logAddress: Address | undefined;
   #upstream: Upstream;
+  readonly #securedListeners: (() => Promise<void>)[] = [];
   #phase: Phase = { name: 'off' };
   #timer: Timer | undefined;
   /** Counts calls of `reconnect`. Async work from an earlier call must not change anything. */
@@ -116,6 +116,11 @@ export class Follower {
 
   get link(): MasterLink | undefined {
     return this.#phase.name === 'copying' ? this.#phase.link : undefined;
+  }
+
+  /** `listener` is awaited before the log of a secured cluster is copied. */
+  onSecuredMaster(listener: () => Promise<void>): void {
+    this.#securedListeners.push(listener);
   }
 
   start(): void {
@@ -173,6 +178,20 @@ export class Follower {
     const isSameEpoch = history?.epochs.at(-1)?.epoch === this.#role.epoch;
     if (isSameEpoch && this.#state.saved.lack === undefined) this.#masterEnd = history.end;
     else this.reconnect('its log must be compared again');
+  }
+
+  noteLossEpoch(lossEpoch: number | undefined): void {
+    this.lossEpoch = lossEpoch;
+  }
+
+  /** Called when this broker is elected at a standby. It may truncate, and copy unconfirmed records. */
+  forgetOffsets(): void {
+    this.cutOffset = undefined;
+    this.confirmedByMaster = 0;
+  }
+
+  forgetLackingMaster(): void {
+    this.lackingMaster = undefined;
   }
 
   /** Sets where the master serves clients. Returns whether that is a change. */
@@ -395,13 +414,17 @@ export class Follower {
     const isSaved = fit.saveFrom !== undefined && from < end;
     const difference = { from, answer, history, ownEpoch: this.#role.epoch };
     const isLost = isSaved && (hasLeftDisk || this.#upstream.yieldsToSite(difference));
-    const obstacle = isLost ? this.#parts.site()?.keepTail(fork) : undefined;
+    const obstacle = isLost ? this.#keepTail(fork) : undefined;
     if (obstacle !== undefined) return obstacle;
     if (this.#upstream.isOtherSite) this.cutOffset = fork;
     const saveFrom = isLost ? end : from;
     if (fit.kind === 'cut') this.cutAt(fit.at, saveFrom);
     else this.#clear(fit.reason, saveFrom);
     return undefined;
+  }
+
+  #keepTail(from: number): string | undefined {
+    return this.#parts.site()?.keepTail(from);
   }
 
   #clear(reason: string, saveFrom: number): void {
@@ -473,7 +496,9 @@ export class Follower {
         timeoutMs: PREPARE_MS,
       });
       if (code !== responseCodes.SUCCESS) return undefined;
-      if (header.isSecured === true) await this.onSecuredMaster();
+      if (header.isSecured === true) {
+        for (const listener of this.#securedListeners) await listener();
+      }
       return header;
     } catch (error) {
       // Disconnect, because an old DNS record may have led to another broker.

@@ -24,8 +24,6 @@ export type Others = readonly { readonly address: string; readonly isDead?: bool
 
 interface Group extends Pick<LinkParts, 'runtime' | 'store'> {
   readonly client: RemotingClient;
-  readonly requiredCopies: number;
-  readonly findOthers: () => Promise<Others>;
 }
 
 /** Fetches the runtime info of any RocketMQ or Gantry broker; undefined if it does not answer. */
@@ -35,10 +33,14 @@ export async function askForFacts(client: RemotingClient, broker: Address | stri
 }
 
 /** Resolves when no other broker has more data, or when this broker stops feeding (see `core.ts`). */
-export async function whenNoneHasMore(group: Group, isFeeding: () => boolean): Promise<void> {
+export async function whenNoneHasMore(
+  group: Group,
+  elections: { findOthers(): Promise<Others> },
+  isFeeding: () => boolean,
+): Promise<void> {
   const warning = new SampledWarning(group.runtime, WAITING);
   for (; isFeeding(); await sleep(group.runtime.clock, ASK_MS)) {
-    const others = await group.findOthers();
+    const others = await elections.findOthers();
     const answers = (others ?? []).map(async ({ address }) => {
       const facts = await askForFacts(group.client, address);
       return facts === undefined || hasMore(facts, group.store.minOffset) ? [address] : [];
@@ -61,7 +63,10 @@ function hasMore(facts: ReadonlyMap<string, string>, ownStart: number): boolean 
  * the disks of all brokers that answer are filling up, and these brokers are enough to acknowledge a
  * send.
  */
-export function diskCounter(group: Group, find = group.findOthers) {
+export function diskCounter(
+  group: Group & { readonly driver: { readonly requiredCopies: number } },
+  find: () => Promise<Others>,
+) {
   let before = { away: '', sinceMs: 0, seenMs: 0 };
   const hasWaitedFor = (away: string): boolean => {
     const nowMs = group.runtime.clock.monotonicMs();
@@ -76,7 +81,7 @@ export function diskCounter(group: Group, find = group.findOthers) {
     const disks = await Promise.all(answers);
     const away = others.filter((_, at) => disks[at] === 'away').map(({ address }) => address);
     const hasWaited = hasWaitedFor(away.toSorted().join());
-    const areEnough = 1 + others.length - away.length >= group.requiredCopies;
+    const areEnough = 1 + others.length - away.length >= group.driver.requiredCopies;
     return {
       isGroupFull: hasWaited && !disks.includes('hasRoom') && areEnough,
       isAnyFull: disks.includes('isFull'),

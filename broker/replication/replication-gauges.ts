@@ -1,15 +1,15 @@
 /** The gauges of a broker's role and replicas. Only a master knows its replicas. */
 import type { BrokerMeter } from '../metrics.ts';
-import type { Replication } from './replication.ts';
+import type { Replica } from './elections.ts';
 
-export function observeReplication(metrics: BrokerMeter, replication: Replication): void {
-  const { config, core, elections, role } = replication;
+export function observeReplication(metrics: BrokerMeter, replica: Replica): void {
+  const { config, core, elections, role } = replica;
   const show = (value: number | false = false) =>
     value === false ? [] : [{ labels: { broker_group: config.brokerName }, value }];
   metrics.gantry_broker_master.observe(() => show(Number(role.isMaster)));
   metrics.gantry_replication_lag_bytes.observe(() => {
     // Skip connections that have not reported a log end: they may not be replicas at all.
-    const replicas = replication.replicas.senders.filter(({ replicaEnd }) => replicaEnd >= 0);
+    const replicas = replica.driver.replicas.senders.filter(({ replicaEnd }) => replicaEnd >= 0);
     return show(role.isMaster && Math.max(0, ...replicas.map(({ behindBytes }) => behindBytes)));
   });
   metrics.gantry_dledger_term.observe(() => show(elections.term));

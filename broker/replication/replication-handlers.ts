@@ -14,30 +14,26 @@ import {
   type RequestHeader,
 } from '../../protocol/mod.ts';
 import { formatAddress } from '../../runtime/mod.ts';
-import type { GroupHandlers } from './elections.ts';
+import type { GroupHandlers, Replica } from './elections.ts';
 import type { Prepared } from './log-fit.ts';
 import { withoutAnswer } from './members.ts';
 import { findTimeAt } from './own-log.ts';
-import type { Replication } from './replication.ts';
 import { describeMissed } from './site-state.ts';
 
 const SHARED_OPTIONS = ['brokerName', 'mappedFileSizeCommitLog', 'timerPrecisionMs'] as const;
 
-interface Parts {
-  readonly replication: Replication;
+export interface CopyParts {
   readonly prepareCopy: () => Promise<unknown>;
   readonly securedStore: { readonly isSecured: boolean };
   /** Whether a broker signed the request. With `accessLogOnly`, unsigned requests get here too. */
   readonly isFromBroker: (command: Command) => boolean;
 }
 
-export function copyHandlers({
-  isFromBroker,
-  prepareCopy,
-  replication,
-  securedStore,
-}: Parts): GroupHandlers {
-  const { address, config, core, store } = replication;
+export function copyHandlers(
+  replica: Replica,
+  { isFromBroker, prepareCopy, securedStore }: CopyParts,
+): GroupHandlers {
+  const { address, config, core, store } = replica;
   const ofMaster = {
     masterAddress: formatAddress(address),
     masterHaAddress: formatAddress({ host: address.host, port: config.haListenPort }),
@@ -47,30 +43,30 @@ export function copyHandlers({
     // Only a leading broker offers its log, and only to a slave. Slaves send no `masterHaAddress`.
     EXCHANGE_BROKER_HA_INFO: ({ header }) => {
       requireOwnGroup(config, header.brokerName);
-      const offersLog = replication.isLeading && header.masterHaAddress === undefined;
+      const offersLog = replica.driver.isLeading && header.masterHaAddress === undefined;
       return { header: offersLog ? ofMaster : {} };
     },
 
     PREPARE_REPLICA: async ({ command, connection, header }) => {
-      if (!replication.isLeading) refuse('Cannot prepare a replica: this broker is a slave');
-      requireSameOptions(replication, header);
+      if (!replica.driver.isLeading) refuse('Cannot prepare a replica: this broker is a slave');
+      requireSameOptions(replica, header);
       connection.isReplica = true;
       const isBroker = isFromBroker(command);
-      if (isBroker) replication.replicas.noteVersion(connection.remote, !header.derivesKeys);
+      if (isBroker) replica.driver.replicas.noteVersion(connection.remote, !header.derivesKeys);
       store.rawLog.noteCopies();
       const source = core.isAtStandby
-        ? await prepareAtStandby(replication, header)
-        : await prepareAtMaster(replication, prepareCopy, header);
-      const { isSync, mayLackTail = false, startMs } = replication.elections;
+        ? await prepareAtStandby(replica, header)
+        : await prepareAtMaster(replica, prepareCopy, header);
+      const { isSync, mayLackTail = false, startMs } = replica.elections;
       const log = {
         minOffset: store.minOffset,
         isSecured: securedStore.isSecured || undefined,
         hasCompacted: store.compaction.isUsed || undefined,
-        logGeneration: generationOf(replication.epochs.last?.epoch ?? 0) || undefined,
-        ...describeSite(replication, header),
-        ...describeMissed(replication.state),
+        logGeneration: generationOf(replica.epochs.last?.epoch ?? 0) || undefined,
+        ...describeSite(replica, header),
+        ...describeMissed(replica.state),
       };
-      const offer = header.isOtherSite ? {} : replication.replicas.offer(isBroker);
+      const offer = header.isOtherSite ? {} : replica.driver.replicas.offer(isBroker);
       return { header: { ...log, isSync, mayLackTail, startMs, ...offer, ...source } };
     },
 
@@ -88,7 +84,7 @@ export function copyHandlers({
     },
 
     COPY_LOG_RECORD: ({ header: { epoch, epochStart, offset } }) => {
-      const own = replication.epochAt(offset) ?? { epoch: -1, start: -1 };
+      const own = replica.logKind.epochAt(replica.state, offset) ?? { epoch: -1, start: -1 };
       const isSame = epoch === ANY_EPOCH || (own.epoch === epoch && own.start === epochStart);
       return { body: (isSame ? store.rawLog.copyForRepair(offset) : undefined) ?? Buffer.alloc(0) };
     },
@@ -98,8 +94,8 @@ export function copyHandlers({
 type Wanted = RequestHeader<typeof brokerRequests, 'PREPARE_REPLICA'>;
 
 async function prepareAtMaster(
-  { core, journal }: Replication,
-  prepareCopy: Parts['prepareCopy'],
+  { core, journal }: Replica,
+  prepareCopy: CopyParts['prepareCopy'],
   { isOtherSite = false, needsSnapshot }: Wanted,
 ): Promise<Prepared> {
   if (core.isFeeding) return { isFeeding: true };
@@ -111,10 +107,7 @@ async function prepareAtMaster(
 }
 
 /** A standby cannot write a snapshot, so it must ask the primary to write one. */
-async function prepareAtStandby(
-  { follower, store }: Replication,
-  wanted: Wanted,
-): Promise<Prepared> {
+async function prepareAtStandby({ follower, store }: Replica, wanted: Wanted): Promise<Prepared> {
   const isFed = follower.master !== undefined && follower.answer.isStandby !== true;
   const requireLog = (): void => {
     if (store.writtenEnd === 0) refuse('Cannot prepare a replica: this standby has no log yet');
@@ -134,8 +127,8 @@ async function prepareAtStandby(
 }
 
 /** Tells a replica which losses were accepted. Controllers know only the losses of their own site. */
-function describeSite(replication: Replication, { isOtherSite = false }: Wanted): Prepared {
-  const { core, epochs, follower, state, store } = replication;
+function describeSite(replica: Replica, { isOtherSite = false }: Wanted): Prepared {
+  const { core, epochs, follower, state, store } = replica;
   const { generation } = state.saved;
   if (generation === undefined && !isOtherSite) return {};
   const cutOffset = core.isAtStandby && !isOtherSite ? follower.cutOffset : undefined;
@@ -147,10 +140,10 @@ function describeSite(replication: Replication, { isOtherSite = false }: Wanted)
 
 /** `mayBeForged` says whether a request lacks the identity of a server, although servers have one. */
 export function roleHandlers(
-  replication: Replication,
+  replica: Replica,
   mayBeForged: (command: Command) => boolean,
 ): GroupHandlers {
-  const { config, elections, epochs, role, store } = replication;
+  const { config, elections, epochs, role, store } = replica;
   const { brokerClusterName: clusterName, brokerName } = config;
   let masterFlushOffset = 0;
   return {
@@ -160,7 +153,7 @@ export function roleHandlers(
       return {};
     },
 
-    GET_BROKER_HA_STATUS: () => ({ body: encodeStatus(replication, masterFlushOffset) }),
+    GET_BROKER_HA_STATUS: () => ({ body: encodeStatus(replica, masterFlushOffset) }),
 
     CONTROLLER_GET_SYNC_STATE_DATA: () => {
       throw new Failure('IllegalOperation', 'Cannot list the replicas: this is no DLedger group');
@@ -172,13 +165,13 @@ export function roleHandlers(
         startOffset: start,
         endOffset: all[index + 1]?.start ?? Number.MAX_SAFE_INTEGER,
       }));
-      const brokerId = replication.isLeading ? 0 : role.brokerId;
+      const brokerId = replica.driver.isLeading ? 0 : role.brokerId;
       const names = { brokerId, brokerName, clusterName };
       return { body: epochCache.encode({ ...names, epochList, maxOffset: store.writtenEnd }) };
     },
 
     HAND_OVER: async ({ header: { brokerId }, connection }) => ({
-      header: { masterBrokerId: await connection.keepOpenFor(replication.handOver(brokerId)) },
+      header: { masterBrokerId: await connection.keepOpenFor(replica.driver.handOver(brokerId)) },
     }),
 
     ...elections.handlers,
@@ -200,24 +193,24 @@ export function requireOwnGroup({ brokerName }: { brokerName: string }, caller =
   throw new Failure('IllegalOperation', `Cannot replicate with a broker of ${caller}: ${reason}`);
 }
 
-function requireSameOptions({ config }: Replication, replica: Record<string, unknown>): void {
+function requireSameOptions({ config }: Replica, replica: Record<string, unknown>): void {
   const name = SHARED_OPTIONS.find((one) => (replica[one] ?? config[one]) !== config[one]);
   if (name === undefined) return;
   const found = `${name} is ${String(replica[name])} on the replica`;
   throw new Failure('InvalidParameter', `${found}, expected ${config[name]} as on the master`);
 }
 
-function encodeStatus(replication: Replication, masterFlushOffset: number): Buffer {
-  const { role, runtime, store } = replication;
-  const source = replication.follower.link;
+function encodeStatus(replica: Replica, masterFlushOffset: number): Buffer {
+  const { role, runtime, store } = replica;
+  const source = replica.follower.link;
   const nowMs = runtime.clock.wallMs();
-  const replicas = replication.replicas.senders.map((replica) => ({
-    addr: replica.address,
-    diff: replica.behindBytes,
-    inSync: replica.isInSync,
-    slaveAckOffset: replica.replicaEnd,
-    transferFromWhere: replica.nextOffset,
-    transferredByteInSecond: replica.pulse.bytesInSecond,
+  const replicas = replica.driver.replicas.senders.map((sender) => ({
+    addr: sender.address,
+    diff: sender.behindBytes,
+    inSync: sender.isInSync,
+    slaveAckOffset: sender.replicaEnd,
+    transferFromWhere: sender.nextOffset,
+    transferredByteInSecond: sender.pulse.bytesInSecond,
   }));
   return haRuntimeInfo.encode({
     master: role.isMaster,

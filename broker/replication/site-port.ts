@@ -1,16 +1,16 @@
 /** What the feature of a second site may read and do in a group with controllers. */
 import type { Address, Connection, ConnectionEvents } from '../../runtime/mod.ts';
 import type { ControllerElections } from './controllers/elections.ts';
+import type { Replica } from './elections.ts';
 import type { Prepared } from './log-fit.ts';
-import type { Replication } from './replication.ts';
 import { adoptMissed, hasTwoSites } from './site-state.ts';
 import type { Saved } from './state/state-file.ts';
 import { type SitePath, SiteUpstream } from './upstream.ts';
 
 export class SitePort {
-  readonly #replica: Replication<ControllerElections>;
+  readonly #replica: Replica<ControllerElections>;
 
-  constructor(replica: Replication<ControllerElections>) {
+  constructor(replica: Replica<ControllerElections>) {
     this.#replica = replica;
   }
 
@@ -66,12 +66,12 @@ export class SitePort {
 
   /** Call it before the takeover: consumers may have read messages that this log lacks. */
   notePromotion(): void {
-    this.#replica.mayLackTail = true;
+    this.#replica.driver.distrustTail();
   }
 
   /** Makes a master a slave at once, without an election. */
   stepDown(): void {
-    this.#replica.step({ kind: 'lost' });
+    this.#replica.driver.step({ kind: 'lost' });
   }
 
   // Its controllers
@@ -124,9 +124,14 @@ export class SitePort {
 
   /** Copies the log of the other site's broker at `address`. Without an address, copies nothing. */
   copyFrom(address: Address | undefined, path: SitePath): void {
-    const { core, follower, ownId, parts, state } = this.#replica;
-    const upstream = address && new SiteUpstream(parts, state, path);
-    follower.followElected(address && { address, log: address }, core.epoch, ownId, upstream);
+    const { core, driver, follower, state } = this.#replica;
+    const upstream = address && new SiteUpstream(this.#replica, state, path);
+    follower.followElected(
+      address && { address, log: address },
+      core.epoch,
+      driver.ownId,
+      upstream,
+    );
   }
 
   reconnect(reason: string): void {
@@ -135,22 +140,20 @@ export class SitePort {
 
   /** Sends the confirmed log to the other site. */
   sendLog(stream: Connection): ConnectionEvents {
-    return this.#replica.replicas.addOtherSite(stream);
+    return this.#replica.driver.replicas.addOtherSite(stream);
   }
 
   /** True if the standby has reached `end` and was sent the whole log, or if none is connected. */
   isAtOtherSite(end: number): boolean {
-    return this.#replica.replicas.isAtOtherSite(end);
+    return this.#replica.driver.replicas.isAtOtherSite(end);
   }
 
   // Its process
 
-  readonly isStopped = (): boolean => this.#replica.isStopped();
+  readonly isStopped = (): boolean => this.#replica.lifetime.isStopped;
 
   /** `end` runs when the elections stop, or now if they have stopped. */
   atStop(end: () => Promise<void>): void {
-    const { atStop } = this.#replica;
-    if (atStop === undefined) void end();
-    else atStop.push(end);
+    this.#replica.lifetime.atStop(end);
   }
 }

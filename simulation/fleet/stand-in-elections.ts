@@ -16,7 +16,7 @@ import { RemotingClient } from '../../remoting/mod.ts';
 import type { Address, Runtime } from '../../runtime/mod.ts';
 import { requireCallError } from './call-error.ts';
 
-type Replication = ConstructorParameters<typeof ControllerRegistration>[0];
+type Parts = ConstructorParameters<typeof ControllerRegistration>[0];
 
 const COPIES = 2;
 const LOG_END = 1000;
@@ -46,19 +46,18 @@ export class StandInElections {
     this.#runtime = runtime;
     this.#config = config;
     this.#followers = followers;
-    // The members of `Replication` that the two real classes read.
+    // The parts of replication that the two real classes read.
     this.#broker = {
       runtime,
       config,
       address,
       role: this.role,
-      ownId: 0,
-      requiredCopies: COPIES,
+      driver: { requiredCopies: COPIES },
       client: new RemotingClient(runtime),
-      createClient: () => new RemotingClient(runtime),
+      lifetime: { createClient: () => new RemotingClient(runtime) },
       core: { epoch: -1 },
       epochs: {},
-      parts: { site: () => undefined },
+      site: () => undefined,
       follower: { checkLog: () => 'complete' },
       journal: () => ({ isInstalled: true }),
       state: {
@@ -69,9 +68,9 @@ export class StandInElections {
       },
       store: { confirmOffset: LOG_END },
     };
-    const replication = this.#broker as unknown as Replication;
-    this.#controllers = new Controllers(replication);
-    this.#registration = new ControllerRegistration(replication, this.#controllers, this.#set);
+    const parts = this.#broker as unknown as Parts;
+    this.#controllers = new Controllers(parts);
+    this.#registration = new ControllerRegistration(parts, this.#controllers, this.#set);
   }
 
   get isServing(): boolean {
@@ -92,7 +91,8 @@ export class StandInElections {
   }
 
   follow(state: GroupState): void {
-    const { core, ownId } = this.#broker;
+    const { core } = this.#broker;
+    const { ownId } = this.#registration;
     const isOld = state.masterEpoch < core.epoch || state.syncStateSetEpoch < this.#set.epoch;
     if (!this.#registration.isRegistered || isOld) return;
     this.#state = state;
@@ -109,12 +109,12 @@ export class StandInElections {
 
   /** A master hands over first. */
   async leave(): Promise<void> {
-    const successor = this.#findMembers().find((id) => id !== this.#broker.ownId);
+    const successor = this.#findMembers().find((id) => id !== this.#registration.ownId);
     if (this.role.isMaster && successor) await this.#elect(successor).catch(requireCallError);
     this.#state = undefined;
     this.#registration.isRegistered = false;
     this.#isAsking = true;
-    this.#followers.delete(this.#broker.ownId);
+    this.#followers.delete(this.#registration.ownId);
   }
 
   #tick(): void {
@@ -122,7 +122,10 @@ export class StandInElections {
     if (state?.masterBrokerId === undefined) return;
     const { masterEpoch: epoch } = state;
     broker.state.rank = { epoch, end: LOG_END };
-    this.#followers.set(broker.ownId, { epoch, seenMs: this.#runtime.clock.monotonicMs() });
+    this.#followers.set(this.#registration.ownId, {
+      epoch,
+      seenMs: this.#runtime.clock.monotonicMs(),
+    });
     if (this.role.isMaster && !this.#isProposing) void this.#propose(state);
   }
 
@@ -138,7 +141,7 @@ export class StandInElections {
     const hasNewMember = syncStateSet.some((id) => !before.includes(id));
     if (!hasNewMember && syncStateSet.length === before.length) return;
     const laggingMax = Math.max(0, syncStateSet.length - COPIES);
-    const { ownId: masterBrokerId } = this.#broker;
+    const { ownId: masterBrokerId } = this.#registration;
     const header = { ...this.#registration.describe(), masterBrokerId, masterEpoch, laggingMax };
     const body = setBody.encode({ syncStateSet, syncStateSetEpoch });
     this.#isProposing = true;
@@ -169,7 +172,7 @@ export class StandInElections {
   }
 
   async #elect(successor?: number): Promise<void> {
-    const brokerId = successor ?? this.#broker.ownId;
+    const brokerId = successor ?? this.#registration.ownId;
     const answer = await this.#controllers.ask(rows.CONTROLLER_ELECT_MASTER, {
       header: {
         ...this.#registration.describe(),

@@ -3,14 +3,15 @@ import { firstEpochOf } from '../../../protocol/bodies/mod.ts';
 import { lossAfter } from './loss-watch.ts';
 
 const DAY_MS = 86_400_000;
-const all = [
+const epochs = [
   { epoch: 1, start: 0 },
   { epoch: firstEpochOf(1) + 1, start: 100 },
   { epoch: firstEpochOf(1) + 2, start: 200 },
 ];
 const FAILOVER = {
-  epochs: { all },
-  state: { saved: { generation: 1, siteName: 'west' } },
+  epochs,
+  generation: 1,
+  siteName: 'west',
   lastLoss: undefined,
   switchedGeneration: undefined,
 };
@@ -33,7 +34,12 @@ test('a later loss keeps the earlier log offset, and the later time', () => {
 
 test('large epochs are no promotion in a group that has met no other site', () => {
   const after = (saved: object) =>
-    lossAfter({ generation: 0 }, { ...FAILOVER, state: { saved } }, 0, DAY_MS);
+    lossAfter(
+      { generation: 0 },
+      { ...FAILOVER, generation: undefined, siteName: undefined, ...saved },
+      0,
+      DAY_MS,
+    );
   expect(after({})).toEqual({ generation: 0 });
   expect(after({ siteName: 'east' })).toEqual({ generation: 1 });
 });

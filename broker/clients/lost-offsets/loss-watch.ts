@@ -16,13 +16,10 @@ export interface Takeover {
   readonly lastLoss: LogLoss | undefined;
   /** Set after a planned switchover in this process: the generation that began without any loss. */
   readonly switchedGeneration: number | undefined;
-  readonly state: {
-    readonly saved: {
-      readonly generation?: number | undefined;
-      readonly siteName?: string | undefined;
-    };
-  };
-  readonly epochs: { readonly all: readonly { readonly epoch: number; readonly start: number }[] };
+  /** The site and the generation that the broker has saved, if it has two sites. */
+  readonly siteName?: string | undefined;
+  readonly generation?: number | undefined;
+  readonly epochs: readonly { readonly epoch: number; readonly start: number }[];
 }
 
 /**
@@ -39,7 +36,7 @@ export function lossAfter(
 ): LossEntry {
   const { epochs, lastLoss } = takeover;
   const { generation, isPromotion } = findGeneration(before, takeover);
-  const first = epochs.all.find(({ epoch }) => isPromotion && generationOf(epoch) === generation);
+  const first = epochs.find(({ epoch }) => isPromotion && generationOf(epoch) === generation);
   const watches = [
     before.watch?.isPromotion === true ? before.watch : undefined,
     lastLoss && {
@@ -63,9 +60,10 @@ export function lossAfter(
 }
 
 /** The generation is 0 if the group has no second site, even for large epochs such as DLedger's. */
-function findGeneration(before: LossEntry, { epochs, state, switchedGeneration }: Takeover) {
-  if (state.saved.siteName === undefined) return { generation: 0, isPromotion: false };
-  const generation = Math.max(0, generationOf(epochs.all.at(-1)?.epoch ?? 0));
+function findGeneration(before: LossEntry, takeover: Takeover) {
+  const { epochs, siteName, switchedGeneration } = takeover;
+  if (siteName === undefined) return { generation: 0, isPromotion: false };
+  const generation = Math.max(0, generationOf(epochs.at(-1)?.epoch ?? 0));
   const isNew = ![0, before.generation, switchedGeneration].includes(generation);
-  return { generation, isPromotion: isNew && state.saved.generation !== undefined };
+  return { generation, isPromotion: isNew && takeover.generation !== undefined };
 }

@@ -57,7 +57,7 @@ export interface LostOffsetsParts {
   readonly topics: Pick<Topics, 'find'>;
   readonly consumers: Pick<Consumers, 'find'>;
   readonly offsets: ConsumerOffsets;
-  readonly replication: Takeover;
+  readonly replication: Pick<Takeover, 'lastLoss'> & { readonly takeover: Takeover };
 }
 
 type Watch = NonNullable<LossEntry['watch']>;
@@ -99,7 +99,7 @@ export class LostOffsets {
     const archive = this.#parts.findArchive();
     const archivedHours = Math.min(ARCHIVED_WATCH_HOURS_MAX, archive?.usualHours ?? 0);
     const retentionMs = Math.max(config.fileReservedTime, archivedHours) * HOUR_MS;
-    const entry = lossAfter(lossTables.last, replication, clock.wallMs(), retentionMs);
+    const entry = lossAfter(lossTables.last, replication.takeover, clock.wallMs(), retentionMs);
     this.#save(entry);
     if (entry.watch === undefined) return;
     const checks = this.#createChecks(entry.watch);

@@ -21,9 +21,9 @@ import { searchHandlers } from './search-handlers.ts';
 import { ZoneReads } from './zone-reads.ts';
 
 export function openPull(kernel: Kernel): Feature {
-  const { clock, config, features, metrics, polling, replication, role, sendPath, store } = kernel;
+  const { clock, config, features, metrics, polling, role, sendPath, store } = kernel;
   const coldReads = new ColdReads(clock, config);
-  const zoneReads = new ZoneReads(replication);
+  const zoneReads = new ZoneReads(kernel);
   const subscriptionRefresh = new SubscriptionRefresh(features.require(openClients));
   const parts = {
     ...kernel,

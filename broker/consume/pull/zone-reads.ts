@@ -9,6 +9,7 @@
 import { MASTER_ID } from '../../../protocol/mod.ts';
 import { type Clock, sleep } from '../../../runtime/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
+import type { Replication } from '../../replication/replication.ts';
 import type { BrokerRole } from '../../storing/role.ts';
 
 const LEASE_MS = 5000;
@@ -20,32 +21,29 @@ const STOP_MS = 200;
 /** `near`: this slave is in the reader's zone. `stray`: the slave must redirect the reader. */
 export type Visit = 'ordinary' | 'near' | 'stray';
 
-interface ReplicationPort {
+interface ZoneParts {
   readonly config: BrokerConfig;
   readonly role: Pick<BrokerRole, 'isMaster'>;
-  readonly ownId: number;
-  readonly replicas: { canBeFenced(id: number): boolean };
-  /** On a slave, `members` is empty. */
-  readonly core: { readonly caughtUp: { readonly members: readonly number[] } };
+  readonly replication: Pick<Replication, 'canBeFenced' | 'caughtUpIds' | 'ownId'>;
 }
 
 export class ZoneReads {
-  readonly #replication: ReplicationPort;
+  readonly #parts: ZoneParts;
   /** The ends of leases, by queue and group, the oldest first. */
   readonly #leases = new WeakMap<object, Map<string, number>>();
   #newestEndMs = -Infinity;
   #isStopping = false;
   #parsed = { text: '', zones: new Map<number, string>() };
 
-  constructor(replication: ReplicationPort) {
-    this.#replication = replication;
+  constructor(parts: ZoneParts) {
+    this.#parts = parts;
   }
 
   /** Classifies a pull. A `stray` pull is not refused: a Java client would retry the same slave. */
   visitFrom(zone: string): Visit {
-    const { config, ownId, role } = this.#replication;
+    const { config, replication, role } = this.#parts;
     if (role.isMaster) return 'ordinary';
-    if (this.#zoneOf(ownId) === zone) return 'near';
+    if (this.#zoneOf(replication.ownId) === zone) return 'near';
     return areSlavesReadable(config) ? 'ordinary' : 'stray';
   }
 
@@ -59,18 +57,18 @@ export class ZoneReads {
   keepOrReturn(queue: object, group: string, nowMs: number, hasAdvanced: boolean): number {
     const leases = this.#leasesOf(queue);
     const isLeased = !this.#isStopping && nowMs < (leases.get(group) ?? 0);
-    if (hasAdvanced && isLeased) return this.#replication.ownId;
+    if (hasAdvanced && isLeased) return this.#parts.replication.ownId;
     leases.delete(group);
     return MASTER_ID;
   }
 
   /** On a master: returns the id of a slave in the reader's zone, if the next pull should use it. */
   findSlave(queue: object, group: string, nowMs: number, zone: string): number | undefined {
-    const { core, ownId, replicas } = this.#replication;
-    if (this.#zoneOf(ownId) === zone) return undefined;
-    for (const id of core.caughtUp.members) {
+    const { replication } = this.#parts;
+    if (this.#zoneOf(replication.ownId) === zone) return undefined;
+    for (const id of replication.caughtUpIds) {
       // The slave must be connected and support zones. Only a connected Gantry slave can be fenced.
-      if (this.#zoneOf(id) !== zone || !replicas.canBeFenced(id)) continue;
+      if (this.#zoneOf(id) !== zone || !replication.canBeFenced(id)) continue;
       const leases = this.#leasesOf(queue);
       if (nowMs < (leases.get(group) ?? 0)) return undefined;
       beginLease(leases, group, nowMs);
@@ -92,7 +90,7 @@ export class ZoneReads {
   }
 
   #zoneOf(id: number): string | undefined {
-    const text = this.#replication.config.brokerZones;
+    const text = this.#parts.config.brokerZones;
     if (text !== this.#parsed.text) {
       const pairs = text.toLowerCase().matchAll(/(\d+):([^;]+)/g);
       const zones = new Map(Array.from(pairs, ([, key, zone = '']) => [Number(key), zone]));

@@ -81,11 +81,8 @@ export class Removals {
     this.#confirm();
   }
 
-  /** Also true for an elected broker that is not yet master: it may need room to take its role. */
   get #isLeading(): boolean {
-    const { replication, role } = this.#parts.group;
-    if (replication.core.isFeeding || replication.core.isStandingBy) return false;
-    return replication.core.isElected ? !replication.isStopped() : role.isMaster;
+    return this.#parts.group.replication.decidesRemovals;
   }
 
   /** The log before this offset is removed, or its removal is decided. */
@@ -106,7 +103,7 @@ export class Removals {
   #lead(verdict: Verdict): void {
     const { expiredEnd, forcedEnd } = verdict;
     const { group, hasJournal, store } = this.#parts;
-    const { countDisks } = group.replication.elections;
+    const { countDisks } = group.replication;
     const needsRoom = forcedEnd > store.minOffset;
     const waitingEnd = Math.max(this.#decided, this.#appended.logStart);
     const isWaiting = waitingEnd > Math.max(this.#confirmed.logStart, store.minOffset);
@@ -136,13 +133,13 @@ export class Removals {
     remove(isConfigured ? Math.max(Math.min(logStart, expiredEnd), verdict.forcedEnd) : logStart);
     const proposed = Math.max(expiredEnd, forcedEnd);
     if (proposed <= Math.max(logStart, store.minOffset)) return;
-    const { follower } = group.replication;
+    const { replication } = group;
     // Ask the master to clean up now. A master with free space would wait for its `deleteWhen` hour.
     if (Math.min(expiredEnd, forcedEnd) > store.minOffset) {
-      follower.askForCleanup().catch(requireExpected);
+      replication.askMasterForCleanup().catch(requireExpected);
     }
     void this.#ask(
-      () => follower.askForLogStart(),
+      () => replication.askMasterForLogStart(),
       (masterStart) => remove(Math.min(masterStart, proposed)),
     );
   }

@@ -3,8 +3,7 @@ import { slaveProgress } from '../../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure } from '../../../protocol/mod.ts';
 import type { Handlers } from '../../../remoting/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
-import type { ConfiguredRoles } from '../../replication/configured-roles.ts';
-import type { Replication } from '../../replication/replication.ts';
+import type { ConfiguredPort } from '../../replication/configured-roles.ts';
 import { requireOwnGroup } from '../../replication/replication-handlers.ts';
 import type { BrokerRole } from '../../storing/role.ts';
 import type { MasterSide } from './master-side.ts';
@@ -12,7 +11,7 @@ import type { SlaveSide } from './slave-side.ts';
 
 export interface ActingHandlerParts {
   readonly role: Pick<BrokerRole, 'isMaster'>;
-  readonly replication: Replication<ConfiguredRoles>;
+  readonly roles: ConfiguredPort;
   readonly config: Pick<BrokerConfig, 'brokerName' | 'enableSlaveActingMaster'>;
   readonly master: MasterSide;
   readonly slave: SlaveSide;
@@ -22,7 +21,7 @@ type AllHandlers = Handlers<typeof brokerRequests>;
 
 /** Answers a returning master. Other callers get the `ordinary` answer. */
 export function withReturningMaster(
-  { config, replication, role, slave }: ActingHandlerParts,
+  { config, roles, role, slave }: ActingHandlerParts,
   ordinary: AllHandlers,
 ): Partial<AllHandlers> {
   return {
@@ -32,15 +31,15 @@ export function withReturningMaster(
       if (role.isMaster || masterHaAddress === undefined || !config.enableSlaveActingMaster) {
         return ordinary.EXCHANGE_BROKER_HA_INFO(request);
       }
-      replication.elections.onRegistered({
+      roles.onRegistered({
         masterAddr: masterAddress,
         haServerAddr: masterHaAddress,
       });
-      if (startMs !== undefined) replication.elections.leaveOtherThan(startMs);
-      const follows = startMs !== undefined && replication.elections.followed?.startMs === startMs;
+      if (startMs !== undefined) roles.leaveOtherThan(startMs);
+      const follows = startMs !== undefined && roles.followed?.startMs === startMs;
       const isHandedOver = follows && slave.hasHandedOverTo(startMs);
       return {
-        header: { isHandedOver, hasOnlyCopy: replication.follower.lackingMaster !== undefined },
+        header: { isHandedOver, hasOnlyCopy: roles.hasOnlyCopy },
       };
     },
   };
@@ -48,7 +47,7 @@ export function withReturningMaster(
 
 export function progressHandlers({
   master,
-  replication,
+  roles,
   role,
 }: ActingHandlerParts): Partial<AllHandlers> {
   return {
@@ -59,7 +58,7 @@ export function progressHandlers({
           'Cannot take the progress: this broker is a slave',
         );
       }
-      const { startMs } = replication.elections;
+      const { startMs } = roles;
       if (header.startMs === startMs) master.take(header, slaveProgress.decode(body));
       return { header: { startMs } };
     },

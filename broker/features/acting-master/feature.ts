@@ -41,7 +41,7 @@ function openActingMaster(kernel: Kernel): Feature {
   const common = {
     ...kernel,
     lightOffsets: features.find(openLite)?.lightOffsets,
-    replication: configured,
+    roles: configured,
     members,
     client,
   };

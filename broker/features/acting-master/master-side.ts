@@ -16,8 +16,7 @@ import { RemoteRefusal, type RemotingClient } from '../../../remoting/mod.ts';
 import { type Clock, type Log, NetworkError, type Timer } from '../../../runtime/mod.ts';
 import type { LostOffsets } from '../../clients/lost-offsets/lost-offsets.ts';
 import type { BrokerConfig } from '../../config.ts';
-import type { ConfiguredRoles } from '../../replication/configured-roles.ts';
-import type { Replication } from '../../replication/replication.ts';
+import type { ConfiguredPort } from '../../replication/configured-roles.ts';
 import type { Admission } from '../../storing/admission.ts';
 import type { TakenEscapes } from '../../storing/escapes.ts';
 import type { MetadataJournal } from '../../storing/journal/journal.ts';
@@ -49,7 +48,7 @@ export interface MasterSideParts {
   readonly lightOffsets: LightOffsets | undefined;
   readonly lostOffsets: Pick<LostOffsets, 'commitFromSlave'>;
   readonly journal: Pick<MetadataJournal, 'flush' | 'position'>;
-  readonly replication: Replication<ConfiguredRoles>;
+  readonly roles: ConfiguredPort;
   readonly admission: Admission;
   readonly escaped: TakenEscapes;
   readonly members: Members;
@@ -146,19 +145,18 @@ export class MasterSide implements OffsetWatcher {
   }
 
   #tick(): void {
-    const { admission, escaped, members, replication } = this.#parts;
+    const { admission, escaped, members, roles } = this.#parts;
     if (escaped.isAwaited) {
       if (!this.#isAsking) void this.#askSlaves();
       return;
     }
-    const { elections: roles } = replication;
     roles.countAlive(1 + members.othersThan(0).length);
-    if (roles.isSync) admission.inSync(roles.inSyncCount, roles.quorum.copies);
+    if (roles.isSync) admission.inSync(roles.inSyncCount, roles.copies);
     else admission.inSync(1, 1);
   }
 
   async #askSlaves(): Promise<void> {
-    const { clock, escaped, log, members, onHalvesEscaped, onOnline, replication } = this.#parts;
+    const { clock, escaped, log, members, onHalvesEscaped, onOnline, roles } = this.#parts;
     if (members.addresses === undefined) return;
     const slaves = [...new Map([...this.#onlyCopies, ...members.addresses])].filter(
       ([id]) => id !== 0,
@@ -167,8 +165,7 @@ export class MasterSide implements OffsetWatcher {
     // An empty list of slaves proves nothing at first: the name servers may have restarted together
     // with this master. So a master that may lack messages keeps looking for slaves for `SEARCH_MS`.
     const isEarly = slaves.length === 0 && clock.monotonicMs() - this.#answeredMs < SEARCH_MS;
-    const { elections: roles, follower } = replication;
-    if (isEarly && (roles.mayLackTail || !follower.hasMessagesFrom(0))) return;
+    if (isEarly && (roles.mayLackTail || !roles.hasMessages())) return;
     this.#isAsking = true;
     const isDone = await Promise.all(slaves.map((slave) => this.#hasHandedOver(...slave)));
     this.#isAsking = false;
@@ -188,8 +185,8 @@ export class MasterSide implements OffsetWatcher {
 
   /** A RocketMQ slave has no progress to hand over, so it counts as done. */
   async #hasHandedOver(id: number, slave: string): Promise<boolean> {
-    const { addresses, client, config, replication } = this.#parts;
-    const { startMs } = replication.elections;
+    const { addresses, client, config, roles } = this.#parts;
+    const { startMs } = roles;
     const { brokerName } = config;
     try {
       const { header } = await client.request(slave, brokerRequests.EXCHANGE_BROKER_HA_INFO, {

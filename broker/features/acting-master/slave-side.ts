@@ -14,8 +14,7 @@ import { type QueueStore, StoreError } from '../../../store/mod.ts';
 import type { OtherBrokers } from '../../clients/peers/other-brokers.ts';
 import type { BrokerConfig } from '../../config.ts';
 import type { PopService } from '../../consume/pop/pop-service.ts';
-import type { ConfiguredRoles } from '../../replication/configured-roles.ts';
-import type { Replication } from '../../replication/replication.ts';
+import type { ConfiguredPort } from '../../replication/configured-roles.ts';
 import type { DelayProgress } from '../../send/delays/delay-progress.ts';
 import type { Timers } from '../../send/timers/timers.ts';
 import { Escapes } from '../../storing/escapes.ts';
@@ -46,7 +45,7 @@ export interface SlaveSideParts {
   readonly delays: DelayProgress;
   readonly timers: Timers | undefined;
   readonly journal: Pick<MetadataJournal, 'position'>;
-  readonly replication: Replication<ConfiguredRoles>;
+  readonly roles: ConfiguredPort;
   readonly transactions: EscapingParts['transactions'];
   readonly pop: Pick<PopService, 'standIn'>;
   readonly members: Members;
@@ -185,9 +184,8 @@ export class SlaveSide implements Saved<SlaveProgress> {
   }
 
   get #hasMaster(): boolean {
-    const { config, replication } = this.#parts;
-    const silentMs = replication.follower.link?.pulse.silentMs ?? Number.POSITIVE_INFINITY;
-    return silentMs <= config.haSendHeartbeatInterval + LATE_MS;
+    const { config, roles } = this.#parts;
+    return roles.masterSilentMs <= config.haSendHeartbeatInterval + LATE_MS;
   }
 
   /** Decides whether to act as master: only if both this slave and the name servers have lost it. */
@@ -228,15 +226,15 @@ export class SlaveSide implements Saved<SlaveProgress> {
   }
 
   async #handOver(): Promise<void> {
-    const { client, journal, replication } = this.#parts;
-    const master = replication.elections.followed;
+    const { client, journal, roles } = this.#parts;
+    const master = roles.followed;
     if (master === undefined || this.#isHandingOver) return;
     if (this.#sender.isSending || !this.#hasProgress) return;
     const progress = this.toBody();
     this.#isHandingOver = true;
     const to = { ...master, journalOffset: journal.position };
     const isTaken = await handOverProgress(client, to, progress, (startMs) =>
-      replication.elections.leaveOtherThan(startMs),
+      roles.leaveOtherThan(startMs),
     );
     this.#isHandingOver = false;
     if (!isTaken) return;

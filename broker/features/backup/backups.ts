@@ -77,7 +77,7 @@ export function createBackups(
     cutoffMs: (ageMs) => store.expiry.cutoffMs(ageMs),
     open: async (signal) =>
       encryptedBucket(runtime, await open(bucketOf(config, 'backup'), signal), keys.file),
-    isChosen: () => isChosen(group),
+    isChosen: () => group.replication.isChosenForBackups(),
     take: takeFrom(sources, group, keys, owner),
   });
   store.keepFor({
@@ -122,11 +122,6 @@ function keepRestored({ config, store }: Sources): void {
   });
 }
 
-/** Whether this broker takes the backup. In a group without elections, every broker is chosen. */
-function isChosen({ replication }: Group): Promise<boolean> {
-  return Promise.resolve(replication.elections.isChosenForBackups());
-}
-
 function takeFrom(
   { runtime, config, store, metrics }: Sources,
   group: Group,
@@ -140,7 +135,7 @@ function takeFrom(
   const onWritten = (bytes: number): void => void (writtenBytes += bytes);
   const askForSnapshot = async (): Promise<number | undefined> => {
     if (role.isMaster) await prepareCopy();
-    const asked = role.isMaster ? journal.writeSnapshot() : replication.follower.askForSnapshot();
+    const asked = role.isMaster ? journal.writeSnapshot() : replication.askMasterForSnapshot();
     return (await asked)?.snapshotEnd;
   };
   // The snapshot of a failed attempt. The next attempt reuses it, so snapshots do not fill the log.
@@ -166,7 +161,7 @@ function takeFrom(
     chooseKey();
     const marked = await mark(last?.sum, signal);
     // Check again: if a replica has joined meanwhile, that replica takes the backup, not the master.
-    if (!(await isChosen(group))) return undefined;
+    if (!(await group.replication.isChosenForBackups())) return undefined;
     const key = chooseKey();
     const passwordKeyIds = [
       ...new Set([...marked.keyIds, ...users.keyIds, ...keys.usedSince(last)]),

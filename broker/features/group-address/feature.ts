@@ -22,7 +22,7 @@ export function openGroupAddress(kernel: Kernel): Feature {
 }
 
 function serveGroupPort(kernel: Kernel): Feature {
-  const { config, features, noteRefusal, replication, runtime } = kernel;
+  const { config, features, noteRefusal, replication, role, runtime } = kernel;
   let listening: { readonly server: RemotingServer; readonly port: GroupPort } | undefined;
   return {
     async listen(server) {
@@ -33,6 +33,8 @@ function serveGroupPort(kernel: Kernel): Feature {
         network,
         address: { host: config.bindAddress, port: config.groupListenPort },
         server,
+        config,
+        role,
         replication,
         notices: new ElectionNotices(kernel),
         // Relays may use half of the open files. Each needs two sockets, hence a quarter. The other

@@ -31,14 +31,20 @@ test('what a client sends before a master is known reaches it later, with the ad
   });
   const { address } = free;
   await free.close();
-  const follower: { master?: Address } = {};
+  const replication = {
+    isCutOff: false,
+    isStandingBy: false,
+    masterAddress: undefined as Address | undefined,
+  };
   const refused: string[] = [];
   const role = { isMaster: false };
   const port = new GroupPort({
     ...runtime,
     address,
     server: slave,
-    replication: { role, follower, core: { isCutOff: false } } as never,
+    config: { groupReconnectMillis: 0 },
+    role,
+    replication,
     notices: { onElected: () => undefined, stop: () => undefined },
     relaysMax: 1,
     noteRefusal: (limit) => refused.push(limit),
@@ -47,7 +53,7 @@ test('what a client sends before a master is known reaches it later, with the ad
   await using remoting = new RemotingClient(runtime);
   const answer = remoting.call(formatAddress(address), { code });
   runtime.clock.after(50, () => {
-    follower.master = master.address;
+    replication.masterAddress = master.address;
   });
   expect((await answer).body.toString()).toBe('master');
   expect(client).toMatch(/^127\.0\.0\.1:\d+$/);

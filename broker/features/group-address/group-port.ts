@@ -41,7 +41,9 @@ const LISTEN_AGAIN_MS = 50;
 export interface GroupPortParts extends Pick<Runtime, 'clock' | 'network'> {
   readonly address: Address;
   readonly server: Pick<RemotingServer, 'accept' | 'stopListening'>;
-  readonly replication: Pick<Replication, 'config' | 'core' | 'follower' | 'role'>;
+  readonly config: { readonly groupReconnectMillis: number };
+  readonly role: { readonly isMaster: boolean };
+  readonly replication: Pick<Replication, 'isCutOff' | 'isStandingBy' | 'masterAddress'>;
   readonly notices: Pick<ElectionNotices, 'onElected' | 'stop'>;
   readonly relaysMax: number;
   readonly noteRefusal: NoteRefusal;
@@ -82,13 +84,14 @@ export class GroupPort {
 
   /** Call it when the group has a new master, which may be this broker. */
   onElected(): void {
-    const { clock, notices, replication, server } = this.#parts;
+    const { clock, config, notices, role, server } = this.#parts;
     notices.onElected();
-    const reconnectMs = replication.config.groupReconnectMillis;
-    const [relays, elections] = [[...this.#relays], ++this.#elections];
+    const reconnectMs = config.groupReconnectMillis;
+    const relays = [...this.#relays];
+    const elections = ++this.#elections;
     // When the timer below fires, it closes only relays that have not connected to the new master.
     const isStale = (relay: Relay) => relay.master === undefined || relay.elections < elections;
-    if (!replication.role.isMaster) {
+    if (!role.isMaster) {
       clock.after(FORMER_MS, () => void server.stopListening(this.#options));
     }
     clock.after(FORMER_MS, () => this.#closeRelays(relays.filter(isStale)));
@@ -122,7 +125,7 @@ export class GroupPort {
     const { clock, replication } = this.#parts;
     do {
       await sleep(clock, LISTEN_AGAIN_MS);
-      if (this.#isClosed || replication.core.isCutOff) continue;
+      if (this.#isClosed || replication.isCutOff) continue;
       await this.listen().catch((error: unknown) => {
         if (!(error instanceof NetworkError)) throw error;
       });
@@ -140,13 +143,13 @@ export class GroupPort {
   }
 
   #accept(client: Connection): ConnectionEvents {
-    const { core, role } = this.#parts.replication;
-    const isOwn = role.isMaster || core.isStandingBy;
-    if (isOwn && !core.isCutOff) return this.#parts.server.accept(client, this.#options);
+    const { replication, role } = this.#parts;
+    const isOwn = role.isMaster || replication.isStandingBy;
+    if (isOwn && !replication.isCutOff) return this.#parts.server.accept(client, this.#options);
     const relay: Relay = { remote: client.remote, quietSweeps: 0, client, elections: 0 };
     this.#relays.add(relay);
     this.#drop(this.#limit.add(relay));
-    if (core.isCutOff) this.onCutOff();
+    if (replication.isCutOff) this.onCutOff();
     const early: Buffer[] = [];
     const onData = (bytes: Buffer): void => {
       client.pause();
@@ -180,9 +183,7 @@ export class GroupPort {
     const events = this.#forward(relay, 'master', 'client');
     const untilMs = clock.monotonicMs() + WAIT_MS_MAX;
     for (; this.#relays.has(relay) && clock.monotonicMs() < untilMs; await sleep(clock, RETRY_MS)) {
-      const { core, follower } = this.#parts.replication;
-      // At a standby site, do not relay: the broker that this one follows is at the other site.
-      const master = core.isStandingBy ? undefined : follower.master;
+      const master = this.#parts.replication.masterAddress;
       relay.elections = this.#elections;
       try {
         if (master !== undefined) return await network.dial(master, events, CONNECT_MS_MAX);

@@ -14,7 +14,6 @@ import { isRelayed } from '../../clients/client-paths.ts';
 import type { Consumers } from '../../clients/consumers.ts';
 import type { Producers } from '../../clients/producers.ts';
 import type { BrokerConfig } from '../../config.ts';
-import { askForFacts } from '../../replication/members.ts';
 import type { Replication } from '../../replication/replication.ts';
 import type { Users } from '../../security/users/users.ts';
 import type { BrokerRole } from '../../storing/role.ts';
@@ -121,7 +120,7 @@ class Redirects {
     const nowMs = clock.monotonicMs();
     if (nowMs >= this.#check.untilMs) {
       const late = sleep(clock, CHECK.waitMs).then(() => false);
-      const isWhole = Promise.race([this.#areAllWell(), late]);
+      const isWhole = Promise.race([this.#parts.replication.areAllWell(), late]);
       this.#check = { untilMs: nowMs + CHECK.validMs, isWhole };
     }
     return this.#check.isWhole;
@@ -141,17 +140,6 @@ class Redirects {
     if (dueFromMs !== undefined && nowMs < dueFromMs) return true;
     this.#dueFromMs.set(connection, nowMs + REPEAT_MS);
     return dueFromMs === undefined;
-  }
-
-  async #areAllWell(): Promise<boolean> {
-    const { replication } = this.#parts;
-    const others = await replication.findOthers();
-    if (others === undefined) return false;
-    const size = Math.max(1 + others.length, replication.elections.quorum.voters.length);
-    if (replication.core.caughtUp.members.length < size) return false;
-    // Ask each broker directly, because a dead broker still looks caught up while nothing is sent.
-    const answers = others.map(({ address }) => askForFacts(replication.client, address));
-    return !(await Promise.all(answers)).includes(undefined);
   }
 
   #findClientId(connection: ServerConnection): string | undefined {

@@ -8,10 +8,9 @@ import { openTier } from '../tier/feature.ts';
 import { KeyRotation } from './key-rotation.ts';
 
 export function openKeyRotation(kernel: Kernel): Feature {
-  const { features, replication } = kernel;
+  const { features } = kernel;
   const rotation = new KeyRotation({
     ...kernel,
-    replicas: replication.replicas,
     userSharing: features.require(openUsers).userSharing,
     backups: features.find(backup),
     tiering: features.find(openTier)?.tiering,

@@ -13,7 +13,7 @@ const WAIT_MS = 600_000;
 export interface WaitParts {
   readonly users: Pick<Users, 'stored'>;
   readonly role: { readonly isMaster: boolean };
-  readonly replicas: { readonly hasOlder: boolean };
+  readonly replication: { readonly hasOlderReplica: boolean };
 }
 
 export class KeyWait {
@@ -32,19 +32,19 @@ export class KeyWait {
 
   /** Call this every second. */
   observe(): void {
-    const { replicas, role, users } = this.#parts;
+    const { replication, role, users } = this.#parts;
     const nowMs = this.#clock.monotonicMs();
     if (!role.isMaster) this.#leadsSinceMs = nowMs;
-    if (replicas.hasOlder) this.#sawOlderMs = nowMs;
+    if (replication.hasOlderReplica) this.#sawOlderMs = nowMs;
     this.#hasEncrypted ||= users.stored.values().some(isEncrypted);
   }
 
   get isOver(): boolean {
-    const { replicas, users } = this.#parts;
+    const { replication, users } = this.#parts;
     // The first user may have been stored since `observe`.
     const [first] = users.stored.values();
     if (this.#hasEncrypted || (first !== undefined && isEncrypted(first))) return true;
     const sinceMs = Math.max(this.#sawOlderMs, first ? this.#leadsSinceMs : -Infinity);
-    return !replicas.hasOlder && this.#clock.monotonicMs() >= sinceMs + WAIT_MS;
+    return !replication.hasOlderReplica && this.#clock.monotonicMs() >= sinceMs + WAIT_MS;
   }
 }

@@ -184,8 +184,9 @@ export class Site implements SiteHooks {
   onPrepared(answer: Prepared): void {
     const { generation, isStandby, logGeneration = 0 } = answer;
     this.replica.adoptMissed(answer);
-    if (generation !== undefined && (this.isUsed || isStandby === true))
+    if (generation !== undefined && (this.isUsed || isStandby === true)) {
       this.replica.noteGeneration(generation);
+    }
     // Use the log's generation: the master may not know yet of the latest election.
     if (isStandby !== true) this.#activeGeneration = logGeneration;
   }
@@ -338,10 +339,12 @@ export class Site implements SiteHooks {
   /** Saves the generation that the decision needs, and asks for the election that changes the role. */
   #prepare({ action }: Decision, contact: Contact | undefined): void {
     const { replica, role } = this.#parts;
-    if (!role.isMaster && replica.saved.generation === undefined)
+    if (!role.isMaster && replica.saved.generation === undefined) {
       this.#surroundings.neighbours.keepCurrent();
-    if (action === 'yield' && contact)
+    }
+    if (action === 'yield' && contact) {
       this.replica.noteGeneration(generationOf(contact.report.epoch) + 1);
+    }
     if (action === 'copy') this.replica.noteGeneration(generationOf(replica.epoch));
     if (action === 'promote' && this.#request === undefined) void this.promote();
     if ((action === 'serve') !== role.isMaster) this.#wantedEpoch = replica.epoch + 1;

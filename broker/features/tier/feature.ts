@@ -35,7 +35,7 @@ export function openTier(kernel: Kernel): Sharing<Shared> {
   const tiering = new Tiering({
     ...kernel,
     catalog,
-    epoch: () => Math.max(0, replication.core.epoch),
+    epoch: () => Math.max(0, replication.epoch),
     oldestBackupMs: () => backups?.oldestMs ?? Number.POSITIVE_INFINITY,
     threads: open && options.openTierThreads?.(clock, bucketOf(config, 'tier')),
     open: open && ((signal) => open(bucketOf(config, 'tier'), signal)),

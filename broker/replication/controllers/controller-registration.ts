@@ -12,8 +12,8 @@ import { syncStateSet } from '../../../protocol/bodies/mod.ts';
 import { type ResponseHeader, controllerRequests as rows } from '../../../protocol/mod.ts';
 import { formatAddress, readText, replaceFile } from '../../../runtime/mod.ts';
 import { heartbeatTimeoutMs } from '../../config.ts';
+import type { ElectionParts } from '../elections.ts';
 import { requireExpected } from '../members.ts';
-import type { Replication } from '../replication.ts';
 import { type Controllers, isRefusal } from './controllers.ts';
 import { LagWarning } from './lag-warning.ts';
 
@@ -38,7 +38,7 @@ export class ControllerRegistration {
   isRegistered = false;
   readonly lagWarning: LagWarning;
   readonly #startId: string;
-  readonly #replication: Replication;
+  readonly #parts: ElectionParts;
   readonly #controllers: Controllers;
   readonly #set: { readonly epoch: number };
   readonly #path: string;
@@ -46,24 +46,31 @@ export class ControllerRegistration {
   readonly #epochAtStart: number;
   /** True if the store has ever had a broker id, even if it has none now. */
   #wasMember = false;
+  #ownId = 0;
   #isIdUnknown = false;
   #conflictSinceMs: number | undefined;
   #reportedNews = '';
 
-  constructor(replication: Replication, controllers: Controllers, set: { readonly epoch: number }) {
-    this.#replication = replication;
+  constructor(parts: ElectionParts, controllers: Controllers, set: { readonly epoch: number }) {
+    this.#parts = parts;
     this.#controllers = controllers;
     this.#set = set;
-    this.lagWarning = new LagWarning(replication);
-    this.#path = `${replication.config.storePathRootDir}/brokerIdentity`;
-    this.#epochAtStart = replication.epochs.last?.epoch ?? -1;
-    this.#startId = replication.runtime.random.bytes(8).toString('hex');
+    this.lagWarning = new LagWarning(parts);
+    this.#path = `${parts.config.storePathRootDir}/brokerIdentity`;
+    this.#epochAtStart = parts.epochs.last?.epoch ?? -1;
+    this.#startId = parts.runtime.random.bytes(8).toString('hex');
+  }
+
+  /** 0 until the controllers have assigned an id. */
+  get ownId(): number {
+    return this.#ownId;
   }
 
   /** All header fields that describe this broker. Each type of request picks the fields it needs. */
   describe() {
-    const { address, config, core, follower, journal, ownId } = this.#replication;
-    const { requiredCopies, role, runtime, state, store } = this.#replication;
+    const { address, config, core, follower, journal } = this.#parts;
+    const { role, runtime, state, store } = this.#parts;
+    const { requiredCopies } = this.#parts.driver;
     const { formerRank, rank } = state;
     const sharedRank = requiredCopies > 1 ? (formerRank ?? rank) : rank;
     const logState = follower.checkLog();
@@ -72,14 +79,14 @@ export class ControllerRegistration {
       brokerName: config.brokerName,
       brokerAddr: formatAddress(address),
       brokerAddress: formatAddress(address),
-      brokerId: ownId,
+      brokerId: this.#ownId,
       startId: this.#startId,
       invokeTime: runtime.clock.wallMs(),
       heartbeatTimeoutMills: heartbeatTimeoutMs(config, 'controllerHeartBeatTimeoutMills'),
       electionPriority: config.brokerElectionPriority,
       isMaster: role.isMaster || core.isStandingBy,
       siteName: state.saved.siteName,
-      minEpoch: this.#replication.parts.site()?.minEpoch,
+      minEpoch: this.#parts.site()?.minEpoch,
       masterEpoch: Math.max(core.epoch, this.#epochAtStart),
       setEpoch: this.#set.epoch,
       seenSetEpoch: state.saved.seen?.setEpoch,
@@ -99,13 +106,13 @@ export class ControllerRegistration {
   }
 
   isElected({ masterBrokerId, masterStartId = this.#startId }: GroupState): boolean {
-    return masterBrokerId === this.#replication.ownId && masterStartId === this.#startId;
+    return masterBrokerId === this.#ownId && masterStartId === this.#startId;
   }
 
   async register(): Promise<GroupState> {
     const [id] = this.#read(this.#path);
     this.#wasMember ||= id !== undefined;
-    this.#replication.ownId = id === undefined || this.#isIdUnknown ? await this.#applyFor(id) : id;
+    this.#ownId = id === undefined || this.#isIdUnknown ? await this.#applyFor(id) : id;
     this.#isIdUnknown = false;
     const header = this.describe();
     try {
@@ -116,7 +123,7 @@ export class ControllerRegistration {
       this.#conflictSinceMs = undefined;
       this.sendHeartbeat();
       const state = stateOf(answer);
-      this.#replication.state.noteGroupSize(state);
+      this.#parts.state.noteGroupSize(state);
       return state;
     } catch (error) {
       await this.#onFailure(requireExpected(error));
@@ -131,9 +138,9 @@ export class ControllerRegistration {
       const answer = await this.#controllers.ask(rows.CONTROLLER_GET_REPLICA_INFO, { header });
       const state = stateOf(answer);
       if (state.masterBrokerId !== undefined) this.#noteEpochs(state);
-      const { totalReplicas } = this.#replication.config;
+      const { totalReplicas } = this.#parts.config;
       const { replicaCount = totalReplicas > 1 ? totalReplicas : undefined } = answer.header;
-      this.#replication.state.noteGroupSize({ ...state, replicaCount });
+      this.#parts.state.noteGroupSize({ ...state, replicaCount });
       return state;
     } catch (error) {
       if (isRefusal(error, ...UNKNOWN)) this.isRegistered = false;
@@ -153,8 +160,8 @@ export class ControllerRegistration {
    * often with `onlyNews`, so that an election need not wait for the next regular heartbeat.
    */
   sendHeartbeat({ onlyNews = false } = {}): void {
-    const { core, follower, journal } = this.#replication;
-    const epochs = `${core.epoch} ${this.#set.epoch} ${this.#replication.parts.site()?.minEpoch}`;
+    const { core, follower, journal } = this.#parts;
+    const epochs = `${core.epoch} ${this.#set.epoch} ${this.#parts.site()?.minEpoch}`;
     const news = `${follower.checkLog()} ${journal().isInstalled} ${epochs}`;
     if (!this.isRegistered || (onlyNews && news === this.#reportedNews)) return;
     this.#reportedNews = news;
@@ -162,7 +169,7 @@ export class ControllerRegistration {
   }
 
   #noteEpochs({ masterEpoch, syncStateSetEpoch: setEpoch }: GroupState): void {
-    const { state } = this.#replication;
+    const { state } = this.#parts;
     const { seen = { masterEpoch: 0, setEpoch: 0 } } = state.saved;
     const lead = masterEpoch - seen.masterEpoch || setEpoch - seen.setEpoch;
     if (lead > 0) state.note({ seen: { masterEpoch, setEpoch } });
@@ -170,10 +177,11 @@ export class ControllerRegistration {
 
   async #applyFor(formerId: number | undefined): Promise<number> {
     // Forget the epochs seen so far. Controllers that do not know this store may count epochs anew.
-    this.#replication.state.note({ seen: undefined });
-    const { disk } = this.#replication.runtime;
+    this.#parts.state.note({ seen: undefined });
+    const { disk } = this.#parts.runtime;
     const { brokerAddress, brokerName, clusterName, invokeTime } = this.describe();
-    const [applied, names] = [`${this.#path}-temp`, `${clusterName}#${brokerName}`];
+    const applied = `${this.#path}-temp`;
+    const names = `${clusterName}#${brokerName}`;
     let [id, checkCode] = formerId === undefined ? this.#read(applied) : [formerId];
     checkCode ??= `${brokerAddress};${invokeTime}`;
     if (id === undefined) {
@@ -194,7 +202,7 @@ export class ControllerRegistration {
   }
 
   async #onFailure(error: Error): Promise<void> {
-    const { clock, log } = this.#replication.runtime;
+    const { clock, log } = this.#parts.runtime;
     this.#isIdUnknown = isRefusal(error, ...UNKNOWN);
     if (!isRefusal(error, 'CONTROLLER_BROKER_ID_INVALID')) return;
     this.#conflictSinceMs ??= clock.monotonicMs();
@@ -207,12 +215,12 @@ export class ControllerRegistration {
   }
 
   async #giveUpId(): Promise<void> {
-    for (const end of ['-temp', '']) await this.#replication.runtime.disk.remove(this.#path + end);
+    for (const end of ['-temp', '']) await this.#parts.runtime.disk.remove(this.#path + end);
   }
 
   /** Returns an empty list if the file is from another group. */
   #read(path: string): [id?: number, checkCode?: string] {
-    const { config, runtime } = this.#replication;
+    const { config, runtime } = this.#parts;
     const [cluster, name, id = '', checkCode = ''] = readText(runtime.disk, path).trim().split('#');
     const isOurs = cluster === config.brokerClusterName && name === config.brokerName;
     return isOurs && /^\d+$/.test(id) ? [Number(id), checkCode] : [];

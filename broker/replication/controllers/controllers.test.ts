@@ -19,7 +19,7 @@ test('the name of the leader is looked up again if it has led to another control
   await simulation.settle(RemotingServer.listen(server, { address }, { dispatcher: follower }));
   const client = new RemotingClient(simulation.host('broker').boot());
   const config = { brokerName: 'g', controllerAddr: [address] } as never;
-  const controllers = new Controllers({ client, config, createClient: () => client });
+  const controllers = new Controllers({ client, config, lifetime: { createClient: () => client } });
   await expect(simulation.settle(controllers.askForMembers())).rejects.toThrow('does not lead');
   await simulation.run(100);
   expect(client.connected).toEqual([]);

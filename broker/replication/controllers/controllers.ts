@@ -12,8 +12,9 @@ import {
   type TypedRow,
 } from '../../../remoting/mod.ts';
 import { formatAddress, NetworkError } from '../../../runtime/mod.ts';
+import type { BrokerConfig } from '../../config.ts';
+import type { Lifetime } from '../member.ts';
 import { requireExpected } from '../members.ts';
-import type { Replication } from '../replication.ts';
 
 const ASK_MS = 1000;
 /** After this time, a request whose answer was lost can no longer take effect. */
@@ -25,10 +26,16 @@ interface Route {
   readonly remark?: typeof FOR_LEADER;
 }
 
+interface ControllerParts {
+  readonly config: BrokerConfig;
+  readonly client: RemotingClient;
+  readonly lifetime: Pick<Lifetime, 'createClient'>;
+}
+
 export class Controllers {
   readonly #client: RemotingClient;
   readonly #steady: RemotingClient;
-  readonly #config: Replication['config'];
+  readonly #config: BrokerConfig;
   #route: Route | undefined;
   /** The controllers that did not answer. Cleared when the leader answers without a relay. */
   readonly #failed = new Set<string>();
@@ -39,10 +46,10 @@ export class Controllers {
    * closes its connection if an answer is late, and the controllers would then consider the broker
    * dead.
    */
-  constructor(replication: Pick<Replication, 'client' | 'config' | 'createClient'>) {
-    this.#client = replication.client;
-    this.#steady = replication.createClient();
-    this.#config = replication.config;
+  constructor(parts: ControllerParts) {
+    this.#client = parts.client;
+    this.#steady = parts.lifetime.createClient();
+    this.#config = parts.config;
   }
 
   /** Rejects with a `RemoteRefusal`, or with a `NetworkError` if no controller leads. */

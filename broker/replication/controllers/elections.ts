@@ -18,7 +18,7 @@ import {
   sleep,
 } from '../../../runtime/mod.ts';
 import type { ElectionResult, Facts } from '../core-events.ts';
-import type { Elections } from '../elections.ts';
+import type { ElectionParts, Elections } from '../elections.ts';
 import {
   askForFacts,
   diskCounter,
@@ -28,7 +28,6 @@ import {
   requireExpected,
   withoutAnswer,
 } from '../members.ts';
-import type { Replication } from '../replication.ts';
 import { claimStore, hasTwoSites } from '../site-state.ts';
 import { ControllerRegistration, type GroupState, stateOf } from './controller-registration.ts';
 import { Controllers, isRefusal, UNSURE_MS } from './controllers.ts';
@@ -58,7 +57,7 @@ export class ControllerElections implements Elections {
       return {};
     },
   };
-  readonly #replication: Replication;
+  readonly #parts: ElectionParts;
   readonly #controllers: Controllers;
   readonly #registration: ControllerRegistration;
   /** The last epoch in which this broker was elected while too few brokers had free disk space. */
@@ -74,17 +73,16 @@ export class ControllerElections implements Elections {
   #listed: readonly number[] = [];
   #full: readonly number[] = [];
 
-  constructor(replication: Replication) {
-    const { config, epochs, role, state, store } = replication;
-    this.#replication = replication;
+  constructor(parts: ElectionParts) {
+    const { config, epochs, role, state, store } = parts;
+    this.#parts = parts;
     if (store.rawLog.endsWithEntries && store.rawLog.lastEntry() !== undefined) {
       epochs.adoptTerms(store);
       epochs.forgetFirstStart();
     }
-    this.#controllers = new Controllers(replication);
-    replication.findOthers = () => this.#findOthers();
-    const recallOthers = async () => (this.#others = (await this.#findOthers()) ?? this.#others);
-    this.quorum = new SyncStateSet(replication, {
+    this.#controllers = new Controllers(parts);
+    const recallOthers = async () => (this.#others = (await this.findOthers()) ?? this.#others);
+    this.quorum = new SyncStateSet(parts, {
       controllers: this.#controllers,
       onRefused: () => this.refresh(),
       onChanged: () => void recallOthers(),
@@ -92,15 +90,19 @@ export class ControllerElections implements Elections {
     claimStore(config, state);
     // Until the site has heard of the other one, this broker does not know which is the primary.
     role.isStandby = hasTwoSites(config, state);
-    this.#registration = new ControllerRegistration(replication, this.#controllers, this.quorum);
+    this.#registration = new ControllerRegistration(parts, this.#controllers, this.quorum);
     // Drop the epochs that start after the end of the log, which a power cut may have shortened.
     epochs.cutAt(store.writtenEnd + 1);
-    this.countDisks = diskCounter(replication, recallOthers);
+    this.countDisks = diskCounter(parts, recallOthers);
+  }
+
+  get ownId(): number {
+    return this.#registration.ownId;
   }
 
   get peers(): Facts['peers'] {
     return this.quorum.electable
-      .filter((id) => id !== this.#replication.ownId)
+      .filter((id) => id !== this.ownId)
       .map((id) => ({
         id,
         isListed: this.#listed.includes(id),
@@ -110,20 +112,20 @@ export class ControllerElections implements Elections {
   }
 
   start(): void {
-    const { config, every } = this.#replication;
-    every(config.brokerHeartbeatInterval, () => this.#registration.sendHeartbeat());
-    every(config.syncBrokerMetadataPeriod, () => this.refresh());
-    every(VERSION_CHECK_MS, () => {
-      if (this.#replication.isLeading && this.quorum.wantsMajority) {
+    const { config, lifetime } = this.#parts;
+    lifetime.every(config.brokerHeartbeatInterval, () => this.#registration.sendHeartbeat());
+    lifetime.every(config.syncBrokerMetadataPeriod, () => this.refresh());
+    lifetime.every(VERSION_CHECK_MS, () => {
+      if (this.#parts.driver.isLeading && this.quorum.wantsMajority) {
         this.#controllers.checkVersions();
       }
     });
-    every(LISTING_MS, () => void this.#findListed());
-    every(LISTING_MS, () => void this.#findFull());
-    every(TICK_MS, () => {
-      this.#replication.tick(TICK_MS);
-      if (this.#replication.isLeading) this.quorum.update();
-      this.#replication.parts.site()?.tick();
+    lifetime.every(LISTING_MS, () => void this.#findListed());
+    lifetime.every(LISTING_MS, () => void this.#findFull());
+    lifetime.every(TICK_MS, () => {
+      this.#parts.driver.tick(TICK_MS);
+      if (this.#parts.driver.isLeading) this.quorum.update();
+      this.#parts.site()?.tick();
       this.#registration.sendHeartbeat({ onlyNews: true });
     });
     this.refresh();
@@ -131,28 +133,31 @@ export class ControllerElections implements Elections {
 
   /** Takes the role that a controller has decided. Older decisions are ignored. */
   follow(state: GroupState): void {
-    const { core, follower, isLeading, isStopped } = this.#replication;
-    if (isStopped() || !this.#registration.isRegistered || this.#isOutdated(state)) return;
+    const { core, follower, lifetime } = this.#parts;
+    const { isLeading } = this.#parts.driver;
+    if (lifetime.isStopped || !this.#registration.isRegistered || this.#isOutdated(state)) return;
     const isElected = this.#registration.isElected(state);
     const isNew = state.masterEpoch > core.epoch;
-    follower.lossEpoch = state.lossEpoch;
+    follower.noteLossEpoch(state.lossEpoch);
     this.#registration.lagWarning.follow(state);
     if (isElected && isNew) this.#win(state);
     else if (isElected && isLeading) this.#leadOn(state);
     else if (isNew || this.#isDetached) this.#lose(state);
     this.#isDetached = false;
-    this.#replication.parts.site()?.tick();
+    this.#parts.site()?.tick();
     // Send a heartbeat at once: the controllers may be waiting to learn where this broker's log ends.
     if (!core.isElected) this.quorum.epoch = state.syncStateSetEpoch;
     this.#registration.sendHeartbeat({ onlyNews: true });
   }
 
   async elect(successor?: number): Promise<ElectionResult> {
-    const { runtime } = this.#replication;
+    const { runtime } = this.#parts;
     const untilMs = runtime.clock.monotonicMs() + REPORT_MS_MAX;
     for (; ; await sleep(runtime.clock, TICK_MS)) {
       const error = await this.#askForElection(successor).then(() => undefined, requireExpected);
-      if (error === undefined) return this.#replication.isLeading ? { failure: 'not elected' } : {};
+      if (error === undefined) {
+        return this.#parts.driver.isLeading ? { failure: 'not elected' } : {};
+      }
       const failure = error.message;
       // The request did not reach a leading controller, so no election can result from it.
       if (error instanceof NetworkError && error.code === 'Refused') return { failure };
@@ -165,13 +170,13 @@ export class ControllerElections implements Elections {
 
   /** The live in-sync replica with the lowest id takes the backups, or else the master. */
   async isChosenForBackups(): Promise<boolean> {
-    if (!this.#replication.hasRole) return false;
+    if (!this.#parts.core.hasRole) return false;
     const members = await this.#controllers.askForMembers();
     const replicas = (members?.inSyncReplicas ?? [])
       .filter(({ brokerId, alive }) => alive !== false && brokerId !== members?.masterBrokerId)
       .map(({ brokerId }) => brokerId);
     const chosen = replicas.length > 0 ? Math.min(...replicas) : members?.masterBrokerId;
-    return this.#replication.ownId === chosen;
+    return this.ownId === chosen;
   }
 
   askForGeneration(): Promise<number> {
@@ -180,10 +185,12 @@ export class ControllerElections implements Elections {
 
   /** Whether the decision is older than this broker's epoch or the last group epoch in its log. */
   #isOutdated({ masterBrokerId, masterEpoch }: GroupState): boolean {
-    const { core, epochs, hasRole, runtime, state } = this.#replication;
+    const { core, epochs, runtime, state } = this.#parts;
     const sharedEpoch = (state.formerRank ?? epochs.last)?.epoch ?? -1;
     if (masterEpoch >= Math.max(core.epoch, sharedEpoch)) return false;
-    if (hasRole || masterBrokerId === undefined || this.#ignoredEpoch === masterEpoch) return true;
+    if (core.hasRole || masterBrokerId === undefined || this.#ignoredEpoch === masterEpoch) {
+      return true;
+    }
     this.#ignoredEpoch = masterEpoch;
     runtime.log.error(
       'The group has begun again without the log of this broker: see `gantry admin broker force-election`',
@@ -198,18 +205,18 @@ export class ControllerElections implements Elections {
     const mayUseReserve = this.#fullEpoch === masterEpoch;
     this.contact = 'electors';
     this.quorum.begin(state);
-    if (state.mayLackTail === true) this.#replication.state.noteLack('lost');
+    if (state.mayLackTail === true) this.#parts.state.noteLack('lost');
     if (this.quorum.wantsMajority) this.#controllers.checkVersions();
-    if (this.#replication.parts.site()?.mayServe(masterEpoch) === false) {
-      this.#replication.standBy(masterEpoch);
+    if (this.#parts.site()?.mayServe(masterEpoch) === false) {
+      this.#parts.driver.standBy(masterEpoch);
       return;
     }
-    if (this.#replication.lead(masterEpoch, mayUseReserve, { masterEpoch }) || mayUseReserve) {
+    if (this.#parts.driver.lead(masterEpoch, mayUseReserve, { masterEpoch }) || mayUseReserve) {
       return;
     }
     // This broker's disk is full. If the others cannot take sends either, lead anyway for consumers.
     void this.countDisks().then((disks) => {
-      const needed = Math.max(1, this.#replication.requiredCopies);
+      const needed = Math.max(1, this.#parts.driver.requiredCopies);
       if (disks === undefined || (!disks.isGroupFull && disks.notFull >= needed)) return;
       this.#fullEpoch = masterEpoch;
       this.refresh();
@@ -219,33 +226,33 @@ export class ControllerElections implements Elections {
   #leadOn(state: GroupState): void {
     this.quorum.follow(state);
     if (state.successorId === undefined) return;
-    this.#replication.handOver(state.successorId).catch((error: unknown) => {
+    this.#parts.driver.handOver(state.successorId).catch((error: unknown) => {
       if (!(error instanceof Failure)) throw error;
-      this.#replication.runtime.log.warn('No other broker has taken over', {
+      this.#parts.runtime.log.warn('No other broker has taken over', {
         reason: error.message,
       });
     });
   }
 
   #lose({ masterAddress, masterBrokerId: masterId, masterEpoch }: GroupState): void {
-    const { ownId, runtime } = this.#replication;
+    const { runtime } = this.#parts;
     // The controllers may name this broker's previous process as master. Do not follow that master.
-    const address = masterId === ownId ? undefined : parseAddress(masterAddress ?? '');
+    const address = masterId === this.ownId ? undefined : parseAddress(masterAddress ?? '');
     this.contact = 'electors';
     this.#others = undefined;
     runtime.log.info('This broker is a slave', { masterId, masterAddress, masterEpoch });
-    this.#replication.step({ kind: 'lost', epoch: masterEpoch, master: address && { address } });
+    this.#parts.driver.step({ kind: 'lost', epoch: masterEpoch, master: address && { address } });
     if (address !== undefined) void this.#findReplicationPort(address);
   }
 
   async #findReplicationPort(master: Address): Promise<void> {
-    const { follower, isStopped, runtime } = this.#replication;
+    const { follower, lifetime, runtime } = this.#parts;
     // Compare by identity. Each election creates a new object, even if the same broker wins.
-    const isWanted = (): boolean => follower.master === master && !isStopped();
+    const isWanted = (): boolean => follower.master === master && !lifetime.isStopped;
     for (; isWanted(); await sleep(runtime.clock, PORT_RETRY_MS)) {
       const answer = await this.#greet(master);
       // An old DNS record may have led to a broker of another group, so connect again.
-      if (answer instanceof RemoteRefusal) this.#replication.client.disconnect(master);
+      if (answer instanceof RemoteRefusal) this.#parts.client.disconnect(master);
       if (answer instanceof Error || !isWanted()) continue;
       const log = parseAddress(answer.header.masterHaAddress ?? '');
       follower.followLog(log);
@@ -255,14 +262,14 @@ export class ControllerElections implements Elections {
 
   #greet(master: Address, limit?: { readonly timeoutMs: number }) {
     const { EXCHANGE_BROKER_HA_INFO: row } = brokerRequests;
-    const { client, config } = this.#replication;
+    const { client, config } = this.#parts;
     const header = { brokerName: config.brokerName };
     return client.request(master, row, { header, ...limit }).catch(requireExpected);
   }
 
   refresh(): void {
-    const { isStopped, store } = this.#replication;
-    if (this.#isSyncing || isStopped() || store.damagedTail.isOpen) return;
+    const { lifetime, store } = this.#parts;
+    if (this.#isSyncing || lifetime.isStopped || store.damagedTail.isOpen) return;
     this.#isSyncing = true;
     void this.#askForState()
       .catch((error: unknown) => this.#onFailure(requireExpected(error)))
@@ -270,7 +277,7 @@ export class ControllerElections implements Elections {
   }
 
   async #askForState(): Promise<void> {
-    const asOfMs = this.#replication.runtime.clock.monotonicMs();
+    const asOfMs = this.#parts.runtime.clock.monotonicMs();
     const { isRegistered } = this.#registration;
     const state = await this.#registration[isRegistered ? 'askForState' : 'register']();
     if (isRegistered || state.masterBrokerId !== undefined) this.follow(state);
@@ -278,13 +285,14 @@ export class ControllerElections implements Elections {
     this.#warning = undefined;
     this.contact = 'electors';
     if (!isRegistered) return;
-    if (this.#registration.isElected(state)) this.#replication.parts.site()?.onStillElected(asOfMs);
+    if (this.#registration.isElected(state)) this.#parts.site()?.onStillElected(asOfMs);
     this.quorum.settle(asOfMs, state.syncStateSetEpoch);
-    this.#replication.step({ kind: 'upToDate', asOfMs });
+    this.#parts.driver.step({ kind: 'upToDate', asOfMs });
   }
 
   #onFailure(error: Error): void {
-    const { follower, hasRole, isLeading, isStopped, runtime } = this.#replication;
+    const { core, follower, lifetime, runtime } = this.#parts;
+    const { isLeading } = this.#parts.driver;
     const isReached = error instanceof RemoteRefusal;
     if (isReached) this.contact = 'electors';
     else void this.#probe(isLeading ? undefined : follower.master);
@@ -292,13 +300,13 @@ export class ControllerElections implements Elections {
     const reason = error.message;
     if (this.#warning !== what) runtime.log.warn(`${what}; trying again`, { reason });
     this.#warning = what;
-    if (isStopped() || (hasRole && this.#registration.isRegistered)) return;
+    if (lifetime.isStopped || (core.hasRole && this.#registration.isRegistered)) return;
     // The controllers have forgotten this broker. If they have lost their state, they will compare the
     // logs to elect a master. A slave stops copying, so that its log does not grow meanwhile.
-    if (hasRole && !this.#isDetached) {
+    if (core.hasRole && !this.#isDetached) {
       this.#isDetached = true;
       follower.distrustLog();
-      if (!isLeading) this.#replication.step({ kind: 'lost' });
+      if (!isLeading) this.#parts.driver.step({ kind: 'lost' });
     }
     runtime.clock.after(REGISTER_RETRY_MS, () => this.refresh());
   }
@@ -313,7 +321,7 @@ export class ControllerElections implements Elections {
   }
 
   async #askForElection(successor?: number): Promise<void> {
-    const brokerId = successor ?? this.#replication.ownId;
+    const brokerId = successor ?? this.ownId;
     const answer = await this.#controllers.ask(controllerRequests.CONTROLLER_ELECT_MASTER, {
       header: {
         ...this.#registration.describe(),
@@ -326,15 +334,15 @@ export class ControllerElections implements Elections {
   }
 
   /** Groups the members by address. After a disk was replaced, one broker is listed under two ids. */
-  async #findOthers(): Promise<Others> {
+  async findOthers(): Promise<Others> {
     const members = await this.#controllers.askForMembers().catch(withoutAnswer);
     if (members === undefined) return undefined;
     const all = [...members.inSyncReplicas, ...members.notInSyncReplicas];
     const byAddress = Map.groupBy(all, ({ brokerAddress }) => brokerAddress);
     // Remove this broker by address too, because it does not know its id before it has registered.
-    byAddress.delete(formatAddress(this.#replication.address));
+    byAddress.delete(formatAddress(this.#parts.address));
     return [...byAddress]
-      .filter(([, ids]) => ids.every(({ brokerId }) => brokerId !== this.#replication.ownId))
+      .filter(([, ids]) => ids.every(({ brokerId }) => brokerId !== this.ownId))
       .map(([address, ids]) => ({ address, isDead: ids.every(({ alive }) => alive === false) }));
   }
 
@@ -343,20 +351,20 @@ export class ControllerElections implements Elections {
    * also runs on a replica, so that the result is ready if the replica is elected.
    */
   async #findFull(): Promise<void> {
-    const members = this.#replication.store.isFull
+    const members = this.#parts.store.isFull
       ? await this.#controllers.askForMembers().catch(withoutAnswer)
       : undefined;
     const answers = (members?.inSyncReplicas ?? []).map(async ({ brokerAddress, brokerId }) =>
-      (await diskOf(this.#replication, brokerAddress)) === 'isFull' ? [brokerId] : [],
+      (await diskOf(this.#parts, brokerAddress)) === 'isFull' ? [brokerId] : [],
     );
     this.#full = (await Promise.all(answers)).flat();
   }
 
   async #findListed(): Promise<void> {
-    const { client, config, isListed, role } = this.#replication;
+    const { client, config, isListed, role } = this.#parts;
     const hasNameServers = config.namesrvAddr.length > 0 || config.fetchNamesrvAddrByAddressServer;
     const isUnlisted = role.isMaster && hasNameServers && !isListed();
-    const others = (isUnlisted ? await this.#findOthers() : undefined) ?? [];
+    const others = (isUnlisted ? await this.findOthers() : undefined) ?? [];
     const answers = await Promise.all(others.map(({ address }) => askForFacts(client, address)));
     this.#listed = answers.map((facts) => Number(facts?.get(LISTED_ID)));
   }

@@ -4,7 +4,7 @@
  * controllers no longer know about the lag, and could elect this replica.
  */
 import type { Timer } from '../../../runtime/mod.ts';
-import type { Replication } from '../replication.ts';
+import type { ElectionParts } from '../elections.ts';
 
 /** The time that the master needs to notice a restore and to wait for all members again. */
 const MASTER_LEARNS_MS = 2000;
@@ -15,17 +15,17 @@ interface Told {
 }
 
 export class LagWarning {
-  readonly #replication: Replication;
+  readonly #parts: ElectionParts;
   /** Set while this broker may be behind: the epoch of the last SyncStateSet that allowed lag. */
   #setEpoch: number | undefined;
   #timer: Timer | undefined;
 
-  constructor(replication: Replication) {
-    this.#replication = replication;
+  constructor(parts: ElectionParts) {
+    this.#parts = parts;
   }
 
   get isRaised(): boolean {
-    return this.#setEpoch !== undefined && !this.#replication.isLeading;
+    return this.#setEpoch !== undefined && !this.#parts.driver.isLeading;
   }
 
   follow({ laggingMax, syncStateSetEpoch }: Told): void {
@@ -33,12 +33,12 @@ export class LagWarning {
     else if (this.#setEpoch === undefined) return;
     // A newer SyncStateSet allows no lag. So the master has checked that all members have caught up.
     else if (laggingMax === 0 && syncStateSetEpoch > this.#setEpoch) this.#set(undefined);
-    else this.#timer ??= this.#replication.runtime.clock.after(MASTER_LEARNS_MS, () => this.#end());
+    else this.#timer ??= this.#parts.runtime.clock.after(MASTER_LEARNS_MS, () => this.#end());
   }
 
   #end(): void {
-    const { follower, isStopped } = this.#replication;
-    if (this.isRaised && !isStopped()) void follower.catchUpAgain();
+    const { follower, lifetime } = this.#parts;
+    if (this.isRaised && !lifetime.isStopped) void follower.catchUpAgain();
     this.#set(undefined);
   }
 

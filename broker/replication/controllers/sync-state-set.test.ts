@@ -23,19 +23,15 @@ function masterOf(runtime: Runtime, ask: () => Promise<never>, promisedEnd = 100
     minInSyncReplicas: 1,
   };
   const core = { caughtUp };
-  const replication = {
+  const parts = {
     runtime,
     config,
     core,
-    ownId: 1,
-    promisedEnd,
-    epochs: {},
+    driver: { ownId: 1, promisedEnd, replicas: { endOf: () => 100 }, step: ignore },
     state: { saved: {}, noteGroupSize: ignore },
-    replicas: { endOf: () => 100 },
     schedule: ignore,
-    step: ignore,
   };
-  const set = new SyncStateSet(replication as never, {
+  const set = new SyncStateSet(parts as never, {
     controllers: { ask } as never,
     onRefused: ignore,
     onChanged: ignore,

@@ -1,7 +1,7 @@
 /**
  * The master's view of the SyncStateSet: the brokers of a group that keep up with its log. Controllers
  * elect the master only from this set. A `Rule` lists brokers, and says how many of them must have a
- * record to confirm it. `../replication/sync-state-policy.ts` chooses the rule, and this class proposes
+ * record to confirm it. `../sync-state-policy.ts` chooses the rule, and this class proposes
  * it to the controllers. The proposal includes `laggingMax`: how many members may lack a confirmed
  * record. That number is 0 unless the master waits only for a majority.
  *
@@ -13,9 +13,9 @@ import { syncStateSet as setBody } from '../../../protocol/bodies/mod.ts';
 import { controllerRequests } from '../../../protocol/mod.ts';
 import { assert, NetworkError } from '../../../runtime/mod.ts';
 import { inSyncMinOf } from '../../storing/implied-copies.ts';
+import type { ElectionParts } from '../elections.ts';
 import { requireExpected } from '../members.ts';
 import { type Quorum, type Rule, reachedBy } from '../quorum.ts';
-import type { Replication } from '../replication.ts';
 import type { GroupState } from './controller-registration.ts';
 import { type Controllers, isRefusal, UNSURE_MS } from './controllers.ts';
 
@@ -36,7 +36,7 @@ export class SyncStateSet implements Quorum {
   epoch = -1;
   /** The wanted rule, and all rules that were proposed since the last change. */
   next: readonly Rule[] = [];
-  readonly #replication: Replication;
+  readonly #parts: ElectionParts;
   readonly #owner: Owner;
   #proposed: readonly Rule[] = [];
   #wanted: Rule = { voters: [], votes: 0 };
@@ -52,8 +52,8 @@ export class SyncStateSet implements Quorum {
   // effect, so the state at the controllers shows whether they accepted it.
   #unsureUntilMs: number | undefined;
 
-  constructor(replication: Replication, owner: Owner) {
-    this.#replication = replication;
+  constructor(parts: ElectionParts, owner: Owner) {
+    this.#parts = parts;
     this.#owner = owner;
   }
 
@@ -64,7 +64,7 @@ export class SyncStateSet implements Quorum {
   /** How many members must have a record to confirm it. May exceed the size of the set. */
   get votes(): number {
     const { length } = this.electable;
-    if (!this.#replication.config.allAckInSyncStateSet) return 0;
+    if (!this.#parts.config.allAckInSyncStateSet) return 0;
     return Math.max(
       this.inSyncMin,
       this.awaitedCount,
@@ -73,28 +73,28 @@ export class SyncStateSet implements Quorum {
   }
 
   get wantsMajority(): boolean {
-    const { allAckInSyncStateSet, enableMajorityAck } = this.#replication.config;
+    const { allAckInSyncStateSet, enableMajorityAck } = this.#parts.config;
     return allAckInSyncStateSet && enableMajorityAck && this.inSyncMin > 1;
   }
 
   get toleratesLag(): boolean {
-    const { ownId, replicas } = this.#replication;
+    const { ownId, replicas } = this.#parts.driver;
     const { voters, votes } = this.#ruleFor([ownId, ...replicas.ends().keys()]);
     return votes < voters.length;
   }
 
   get copies(): number {
-    const { allAckInSyncStateSet, inSyncReplicas } = this.#replication.config;
+    const { allAckInSyncStateSet, inSyncReplicas } = this.#parts.config;
     return allAckInSyncStateSet ? 1 : inSyncReplicas;
   }
 
   get inSyncMin(): number {
-    const { config, state } = this.#replication;
+    const { config, state } = this.#parts;
     return inSyncMinOf(config, Math.max(config.totalReplicas, state.saved.groupSize ?? 0));
   }
 
   get awaitedCount(): number {
-    return this.#announced.isBlank === true ? this.#replication.config.totalReplicas : 0;
+    return this.#announced.isBlank === true ? this.#parts.config.totalReplicas : 0;
   }
 
   /** Call it when this broker has been elected. */
@@ -106,7 +106,7 @@ export class SyncStateSet implements Quorum {
 
   /** Applies a state that a controller reports while this broker stays master. Ignores an old state. */
   follow(known: GroupState): void {
-    const { log } = this.#replication.runtime;
+    const { log } = this.#parts.runtime;
     if (known.syncStateSetEpoch > this.epoch) {
       log.info('Other replicas are in sync', { members: known.syncStateSet });
       this.#owner.onChanged();
@@ -118,7 +118,7 @@ export class SyncStateSet implements Quorum {
       // Keep the lower value, because this answer may be older than the last proposal.
       this.#laggingMax = Math.min(this.#laggingMax, known.laggingMax ?? 0);
     }
-    this.#replication.step({ kind: 'quorumChanged' });
+    this.#parts.driver.step({ kind: 'quorumChanged' });
   }
 
   /**
@@ -135,7 +135,8 @@ export class SyncStateSet implements Quorum {
 
   /** Call it right after each tick of a master. */
   update(): void {
-    const { config, core, inheritedEnd, runtime, store } = this.#replication;
+    const { config, core, runtime, store } = this.#parts;
+    const { inheritedEnd } = this.#parts.driver;
     const { joining, members } = core.caughtUp;
     const wanted = this.#ruleFor([...members, ...joining]);
     if (!isSame(wanted, this.#wanted)) this.#waitFor(this.#proposed, wanted);
@@ -148,7 +149,7 @@ export class SyncStateSet implements Quorum {
   }
 
   #take(known: GroupState): void {
-    this.#replication.state.noteGroupSize(known);
+    this.#parts.state.noteGroupSize(known);
     this.electable = known.syncStateSet;
     this.epoch = known.syncStateSetEpoch;
     this.#hasEligibleReplicas = known.hasEligibleReplicas === true;
@@ -162,11 +163,13 @@ export class SyncStateSet implements Quorum {
     this.#proposed = proposed;
     this.#wanted = wanted;
     this.next = [...proposed, wanted];
-    this.#replication.schedule();
+    this.#parts.schedule();
   }
 
   #ruleFor(ids: readonly number[]): Rule {
-    const [{ ownId, replicas }, { inSyncMin }, all] = [this.#replication, this, allOf(ids)];
+    const { ownId, replicas } = this.#parts.driver;
+    const { inSyncMin } = this;
+    const all = allOf(ids);
     const isMajority = inSyncMin < all.votes && all.votes < 2 * inSyncMin;
     if (!isMajority || !this.wantsMajority || this.#announced.laggingMax === undefined) return all;
     const canBeFenced = ids.every((id) => id === ownId || replicas.canBeFenced(id));
@@ -174,12 +177,12 @@ export class SyncStateSet implements Quorum {
   }
 
   #isMet({ voters, votes }: Rule): boolean {
-    const { ownId, promisedEnd, replicas } = this.#replication;
+    const { ownId, promisedEnd, replicas } = this.#parts.driver;
     return reachedBy(votes, voters, ownId, replicas) >= promisedEnd;
   }
 
   #isNew({ voters, votes }: Rule): boolean {
-    const { requiredCopies } = this.#replication;
+    const { requiredCopies } = this.#parts.driver;
     if (!isSame(allOf(voters), allOf(this.electable))) return true;
     if ((this.#announced.requiredCopies ?? requiredCopies) !== requiredCopies) return true;
     // Only an accepted proposal tells the controllers that the group is complete.
@@ -191,7 +194,7 @@ export class SyncStateSet implements Quorum {
   }
 
   #begin(rule: Rule): void {
-    assert(rule.voters.includes(this.#replication.ownId), 'a master in its own SyncStateSet');
+    assert(rule.voters.includes(this.#parts.driver.ownId), 'a master in its own SyncStateSet');
     const before = this.#proposed;
     // If the new set is too small, senders wait for both the old and the new members, because in an
     // election the controllers will compare the logs of all of them.
@@ -208,8 +211,10 @@ export class SyncStateSet implements Quorum {
   }
 
   async #propose({ voters: syncStateSet, votes }: Rule): Promise<void> {
-    const { config, ownId, requiredCopies, runtime } = this.#replication;
-    const [masterEpoch, laggingMax] = [this.#masterEpoch, syncStateSet.length - votes];
+    const { config, runtime } = this.#parts;
+    const { ownId, requiredCopies } = this.#parts.driver;
+    const masterEpoch = this.#masterEpoch;
+    const laggingMax = syncStateSet.length - votes;
     const own = { brokerName: config.brokerName, masterBrokerId: ownId, masterEpoch };
     const copies = { requiredCopies, laggingMax, declaredSize: config.totalReplicas };
     const answer = await this.#owner.controllers.ask(ALTER, {
@@ -222,7 +227,7 @@ export class SyncStateSet implements Quorum {
   }
 
   #onFailure(error: Error): void {
-    const nowMs = this.#replication.runtime.clock.monotonicMs();
+    const nowMs = this.#parts.runtime.clock.monotonicMs();
     this.#nextProposalMs = nowMs + RETRY_MS;
     const mayHaveArrived = error instanceof NetworkError && error.code !== 'Refused';
     if (mayHaveArrived) this.#unsureUntilMs = nowMs + UNSURE_MS;

@@ -9,10 +9,9 @@ import { type LogPosition, type StreamMessage, StreamRaft, type Vote } from '../
 import { formatAddress, SampledWarning, sleep } from '../../../runtime/mod.ts';
 import type { Terms } from '../../../store/mod.ts';
 import type { ElectionResult, Facts } from '../core-events.ts';
-import type { Elections, OpenPort } from '../elections.ts';
+import type { ElectionParts, Elections, OpenPort } from '../elections.ts';
 import { PLAIN_EPOCH } from '../epochs.ts';
-import { diskCounter } from '../members.ts';
-import type { Replication } from '../replication.ts';
+import { diskCounter, type Others } from '../members.ts';
 import { findDiskError } from '../state/reserve-file.ts';
 import { listOf, type Peer, peersOf } from './options.ts';
 import { RaftPort } from './raft-port.ts';
@@ -36,13 +35,14 @@ const STAND_BACK_MS = 300_000;
 const POLL_MS = 2;
 
 export class DledgerElections implements Elections {
+  readonly ownId: number;
   readonly quorum: Facts['quorum'];
   readonly countDisks: ReturnType<typeof diskCounter>;
   readonly handlers: Elections['handlers'] = {
     CONTROLLER_GET_SYNC_STATE_DATA: () => ({ body: this.#describeMembers() }),
   };
-  readonly isChosenForBackups = (): boolean => this.#replication.role.isMaster;
-  readonly #replication: Replication;
+  readonly isChosenForBackups = (): boolean => this.#parts.role.isMaster;
+  readonly #parts: ElectionParts;
   readonly #members: readonly Peer[];
   readonly #raft: StreamRaft;
   readonly #port: RaftPort;
@@ -62,13 +62,13 @@ export class DledgerElections implements Elections {
   #leaderlessTicks = 0;
   #installTicks = 0;
 
-  constructor(replication: Replication) {
-    const { config, runtime } = replication;
-    this.#replication = replication;
+  constructor(parts: ElectionParts) {
+    const { config, runtime } = parts;
+    this.#parts = parts;
     const members = (this.#members = peersOf(config));
-    replication.ownId = members.find(({ id }) => id === config.dLegerSelfId)?.brokerId ?? 0;
+    this.ownId = members.find(({ id }) => id === config.dLegerSelfId)?.brokerId ?? 0;
     // With Raft, a follower never accepts the loss of confirmed records.
-    replication.follower.lossEpoch = -1;
+    parts.follower.noteLossEpoch(-1);
     const voters = this.#members.map(({ brokerId }) => brokerId);
     const votes = (voters.length >> 1) + 1;
     this.quorum = { voters, votes, copies: 1, inSyncMin: votes, electable: 'majority' };
@@ -78,13 +78,8 @@ export class DledgerElections implements Elections {
     this.#unsaved = new SampledWarning(runtime, 'Cannot save the term: this broker does not vote');
     this.#noMaster = new SampledWarning(runtime, 'The DLedger group has no master');
     this.#raft = this.#createRaft(this.#openLog());
-    const { heard } = (this.#port = new RaftPort(replication));
-    replication.findOthers = () => {
-      const known = members.flatMap(({ id }) => heard.get(id)?.address ?? []);
-      if (replication.core.isFeeding && !this.#hasHeardAll) return Promise.resolve(undefined);
-      return Promise.resolve(known.map((one) => ({ address: formatAddress(one) })));
-    };
-    this.countDisks = diskCounter(replication);
+    this.#port = new RaftPort(parts);
+    this.countDisks = diskCounter(parts, () => this.findOthers());
   }
 
   get term(): number {
@@ -97,7 +92,7 @@ export class DledgerElections implements Elections {
 
   /** Whether damage hides the end or the terms of the log. The broker then takes no role. */
   get #awaitsRepair(): boolean {
-    return this.#hiddenRanges.length > 0 || this.#replication.store.damagedTail.isOpen;
+    return this.#hiddenRanges.length > 0 || this.#parts.store.damagedTail.isOpen;
   }
 
   get #hasHeardAll(): boolean {
@@ -110,7 +105,7 @@ export class DledgerElections implements Elections {
   }
 
   get peers(): Facts['peers'] {
-    const { dLegerSelfId, preferredLeaderId } = this.#replication.config;
+    const { dLegerSelfId, preferredLeaderId } = this.#parts.config;
     const preferred = listOf(preferredLeaderId);
     const fit = this.#members.filter(({ id }) => this.#raft.isFit(id));
     return fit.map(({ brokerId, id }) => ({
@@ -128,20 +123,26 @@ export class DledgerElections implements Elections {
       this.#run(() => this.#raft.step(message));
     };
     const server = await this.#port.listen(open, take, (id) => this.#raft.suspect(id));
-    this.#replication.atStop?.push(() => server.close());
+    this.#parts.lifetime.atStop(() => server.close());
     // Open the replication port now, so that a failure stops the start. A master without this port
     // would be elected again and again, but could confirm nothing.
-    const logPort = await this.#replication.replicas.holdPort();
-    this.#replication.atStop?.push(() => logPort.close());
+    const logPort = await this.#parts.driver.replicas.holdPort();
+    this.#parts.lifetime.atStop(() => logPort.close());
   }
 
   start(): void {
     this.#isStarted = true;
-    this.#replication.every(this.#tickMs, () => this.#tick());
+    this.#parts.lifetime.every(this.#tickMs, () => this.#tick());
+  }
+
+  findOthers(): Promise<Others> {
+    const known = this.#members.flatMap(({ id }) => this.#port.heard.get(id)?.address ?? []);
+    if (this.#parts.core.isFeeding && !this.#hasHeardAll) return Promise.resolve(undefined);
+    return Promise.resolve(known.map((one) => ({ address: formatAddress(one) })));
   }
 
   async elect(successor?: number): Promise<ElectionResult> {
-    const { clock } = this.#replication.runtime;
+    const { clock } = this.#parts.runtime;
     const id = this.#members.find(({ brokerId }) => brokerId === successor)?.id;
     // If no successor is named, avoid leading for a while. Otherwise this broker could be elected
     // again, especially if it is the preferred leader.
@@ -157,7 +158,7 @@ export class DledgerElections implements Elections {
   }
 
   #openLog(): Vote {
-    const { epochs, state, store } = this.#replication;
+    const { epochs, state, store } = this.#parts;
     // Save a note if the log may have lost records. After a crash that left no checkpoint, assume a
     // loss, because the broker cannot tell whether log files were removed.
     const { lacksCheckpoint, wasCrash, wasOwnCrash } = store.facts();
@@ -180,7 +181,7 @@ export class DledgerElections implements Elections {
   }
 
   #createRaft(vote: Vote): StreamRaft {
-    const { config, follower, isListed, journal, runtime, store } = this.#replication;
+    const { config, follower, isListed, journal, runtime, store } = this.#parts;
     const options = {
       id: config.dLegerSelfId,
       members: this.#members,
@@ -204,8 +205,8 @@ export class DledgerElections implements Elections {
 
   /** The end of the log for Raft. It includes staged bytes, which are acknowledged in this turn. */
   get #position(): LogPosition {
-    const { appendedEnd } = this.#replication.store;
-    const last = appendedEnd === 0 ? undefined : this.#replication.epochs.at(appendedEnd - 1);
+    const { appendedEnd } = this.#parts.store;
+    const last = appendedEnd === 0 ? undefined : this.#parts.epochs.at(appendedEnd - 1);
     const lastTerm = last?.epoch ?? PLAIN_EPOCH;
     // When a group switches to Raft and the logs have equal length, the former master must win, because
     // a slave may lack old log files and recent metadata. So a former slave reports one byte less.
@@ -215,7 +216,7 @@ export class DledgerElections implements Elections {
 
   /** Rereads the terms once the repair has ended, whether or not another broker had a copy. */
   #adoptRepairedTerms(): void {
-    const { epochs, state, store } = this.#replication;
+    const { epochs, state, store } = this.#parts;
     if (this.#hiddenRanges.some(({ from, end }) => store.rawLog.request(from, end - from))) return;
     // Treat unrepaired damage as a loss. It may hide a term, and we could vote for a log without it.
     if (this.#hiddenRanges.some(({ from, end }) => store.rawLog.findDamage(from, end))) {
@@ -226,20 +227,20 @@ export class DledgerElections implements Elections {
 
   #tick(): void {
     if (this.#hiddenRanges.length > 0) this.#adoptRepairedTerms();
-    this.#installTicks = this.#replication.journal().isInstalled ? 0 : this.#installTicks + 1;
+    this.#installTicks = this.#parts.journal().isInstalled ? 0 : this.#installTicks + 1;
     this.#run(() => this.#raft.tick());
     const needs =
-      this.#replication.follower.checkLog() === 'mayLackTail'
+      this.#parts.follower.checkLog() === 'mayLackTail'
         ? 'this store is new or may have lost messages, so an election needs all brokers, or a majority without this one'
         : 'an election needs a majority of brokers whose stores have lost nothing, or all brokers';
     if (this.#termOfRole === undefined && ++this.#leaderlessTicks % WARN_TICKS === 0) {
       this.#noMaster.raise({ needs });
     }
-    this.#replication.tick(this.#tickMs);
+    this.#parts.driver.tick(this.#tickMs);
   }
 
   #run(event: () => void): void {
-    if (!this.#isStarted || this.#replication.isStopped()) return;
+    if (!this.#isStarted || this.#parts.lifetime.isStopped) return;
     event();
     const isSaved = this.#saveVote();
     if (!isSaved) this.#raft.stepDown();
@@ -253,7 +254,7 @@ export class DledgerElections implements Elections {
   #saveVote(): boolean {
     const vote = this.#raft.unsavedVote;
     if (vote === undefined) return true;
-    const { clock } = this.#replication.runtime;
+    const { clock } = this.#parts.runtime;
     const startMs = clock.monotonicMs();
     const error = findDiskError(() => this.#file.save(vote));
     if (error !== undefined) this.#unsaved.raise({ reason: error.message });
@@ -262,7 +263,7 @@ export class DledgerElections implements Elections {
   }
 
   #takeRole(): void {
-    const { role, runtime } = this.#replication;
+    const { role, runtime } = this.#parts;
     const { isLeader, leaderToFollow: leader, term } = this.#raft;
     const termOfRole = isLeader || leader !== undefined ? term : undefined;
     if (termOfRole === this.#termOfRole || this.#awaitsRepair) return;
@@ -271,11 +272,11 @@ export class DledgerElections implements Elections {
     const mayUseReserve = true;
     if (leader !== undefined) {
       runtime.log.info('This broker is a slave', { leader, term });
-      this.#replication.step({ kind: 'lost', epoch: term, master: this.#port.heard.get(leader) });
+      this.#parts.driver.step({ kind: 'lost', epoch: term, master: this.#port.heard.get(leader) });
     } else if (!isLeader) {
       if (role.isMaster) runtime.log.info('This broker is no longer the master', { term });
-      this.#replication.step({ kind: 'lost' });
-    } else if (!this.#replication.lead(term, mayUseReserve, { term })) {
+      this.#parts.driver.step({ kind: 'lost' });
+    } else if (!this.#parts.driver.lead(term, mayUseReserve, { term })) {
       this.#raft.stepDown();
       this.#termOfRole = undefined;
     }
@@ -284,7 +285,8 @@ export class DledgerElections implements Elections {
 
   /** Describes the group's members in the format that controllers use. */
   #describeMembers(): Buffer {
-    const { config, core, follower, ownId, replicas, role } = this.#replication;
+    const { config, core, follower, role } = this.#parts;
+    const { ownId, replicas } = this.#parts.driver;
     if (follower.master !== undefined) {
       const reason = `this is a slave; ask the master at ${formatAddress(follower.master)}`;
       throw new Failure('ServiceNotAvailable', `Cannot list the replicas: ${reason}`);

@@ -12,8 +12,7 @@ import {
 import { dispatcher, NO_ANSWER, PeerSender } from '../../../remoting/mod.ts';
 import { type Address, changeState, formatAddress, SampledWarning } from '../../../runtime/mod.ts';
 import type { Master } from '../core-events.ts';
-import type { OpenPort } from '../elections.ts';
-import type { Replication } from '../replication.ts';
+import type { ElectionParts, OpenPort } from '../elections.ts';
 import { type Peer, peersOf } from './options.ts';
 
 const MIXED =
@@ -27,25 +26,25 @@ export class RaftPort {
   readonly #peers: readonly Peer[];
   /** The other brokers from which a Raft message has arrived, by their ids. */
   readonly heard = new Map<string, Master & { readonly connection: object }>();
-  readonly #replication: Replication;
+  readonly #parts: ElectionParts;
   readonly #header: Header;
   readonly #sender: PeerSender;
   readonly #strangers: SampledWarning;
 
-  constructor(replication: Replication) {
-    const { config, runtime } = replication;
+  constructor(parts: ElectionParts) {
+    const { config, runtime } = parts;
     const { brokerName, dLegerGroup: group, haListenPort, listenPort } = config;
-    this.#replication = replication;
+    this.#parts = parts;
     this.#peers = peersOf(config);
     const ids = this.#peers.map(({ id }) => id);
     this.#header = { group, brokerName, peers: ids.sort().join(';'), listenPort, haListenPort };
-    this.#sender = new PeerSender(runtime.clock, replication.createClient());
+    this.#sender = new PeerSender(runtime.clock, parts.lifetime.createClient());
     this.#strangers = new SampledWarning(runtime, 'Refused a message of another DLedger group');
   }
 
   /** `onLost` is called when the connection that carried a broker's last message closes. */
   async listen(open: OpenPort, take: (one: StreamMessage) => void, onLost: (id: string) => void) {
-    const { config, runtime } = this.#replication;
+    const { config, runtime } = this.#parts;
     const mixed = new SampledWarning(runtime, MIXED);
     const refuse = ({ connection }: { connection: { remote: Address } }): never => {
       mixed.raise({ remote: formatAddress(connection.remote) });
@@ -86,7 +85,7 @@ export class RaftPort {
    * name, so the routes would show no master for this group.
    */
   #requireSender(header: Header, { from, to }: StreamMessage, connection: { destroy(): void }) {
-    const { brokerName: ownName, dLegerSelfId: ownId } = this.#replication.config;
+    const { brokerName: ownName, dLegerSelfId: ownId } = this.#parts.config;
     const describe = (id: string, { brokerName = ownName, group, peers }: Header): string =>
       `"${id}" of "${group}" with the name "${brokerName}" and the peers ${peers}`;
     const [found, expected] = [describe(to, header), describe(ownId, this.#header)];

@@ -25,10 +25,9 @@ test('a broker that stops does not give up a record that it has asked for', asyn
   const state = { isStopped: false, isGivenUp: false };
   const source = recordSource({
     runtime,
-    elections: {},
-    requiredCopies: 2,
-    findOthers: () => Promise.resolve(undefined),
-    isStopped: () => state.isStopped,
+    elections: { findOthers: () => Promise.resolve(undefined) },
+    driver: { requiredCopies: 2 },
+    lifetime: state,
   } as never);
   const checks = { isValid: () => true, resembles: () => true, findWitnesses: () => [] };
   void source({ offset: 0, ...checks }).then(() => (state.isGivenUp = true));
@@ -48,10 +47,10 @@ test.each([
     const source = recordSource({
       config: { totalReplicas },
       state: { saved: { groupSize } },
-      elections: { quorum: { voters: [1] } },
-      requiredCopies: 1,
-      findOthers: () => Promise.resolve([]),
-      isStopped: () => false,
+      elections: { quorum: { voters: [1] }, findOthers: () => Promise.resolve([]) },
+      driver: { requiredCopies: 1 },
+      role: { isStandby: false },
+      lifetime: { isStopped: false },
     } as never);
     const checks = { isValid: () => true, resembles: () => true, findWitnesses: () => [] };
     expect(await source({ offset: 0, ...checks })).toBe(verdict);

@@ -3,35 +3,34 @@
  * group has the record, a standby asks the primary site.
  */
 import { ANY_EPOCH, brokerRequests } from '../../../protocol/mod.ts';
-import { NetworkError, sleep } from '../../../runtime/mod.ts';
+import type { RemotingClient } from '../../../remoting/mod.ts';
+import { formatAddress, NetworkError, sleep } from '../../../runtime/mod.ts';
 import type { RecordSource, WantedRecord } from '../../../store/mod.ts';
+import type { Replica } from '../elections.ts';
+import type { Epoch } from '../epochs.ts';
 import { askForFacts, requireExpected } from '../members.ts';
-import type { Replication } from '../replication.ts';
 
 /** After this many attempts, one a second, the repair stops waiting for a broker that is down. */
 const ATTEMPTS_MAX = 60;
 const RETRY_MS = 1000;
 
-export function recordSource(
-  replication: Replication,
-  findPrimarySite: () => string | undefined = () => undefined,
-): RecordSource {
-  const { elections, isStopped, runtime } = replication;
+export function recordSource(replica: Replica): RecordSource {
+  const { elections, lifetime, role, runtime, site } = replica;
   // With Raft, two answers are enough, because a slave may know no broker other than its master.
   const answersMax = elections.term === undefined ? Number.POSITIVE_INFINITY : 2;
   return async (wanted) => {
-    for (let attempts = 0; !isStopped(); await sleep(runtime.clock, RETRY_MS)) {
+    for (let attempts = 0; !lifetime.isStopped; await sleep(runtime.clock, RETRY_MS)) {
       // Read this flag first. A member that becomes known during `askAll` is not asked by that call.
       const { awaitsMembers = false } = elections;
-      const result = await askAll(replication, wanted);
+      const result = await askAll(replica, wanted);
       if (Buffer.isBuffer(result)) return result;
       if (awaitsMembers) continue;
       // Do not count this attempt: with so few brokers, the group cannot take messages anyway.
-      if (result.answered < Math.min(answersMax, replication.requiredCopies)) continue;
+      if (result.answered < Math.min(answersMax, replica.driver.requiredCopies)) continue;
       if (result.away > 0 && ++attempts < ATTEMPTS_MAX) continue;
-      const primary = findPrimarySite();
-      if (primary === undefined) return await judgeMiss(replication, wanted);
-      const copy = await askOne(replication, primary, wanted).catch(requireExpected);
+      const primary = role.isStandby ? site()?.otherAddress : undefined;
+      if (primary === undefined) return await judgeMiss(replica, wanted);
+      const copy = await askOne(replica, formatAddress(primary), wanted).catch(requireExpected);
       return Buffer.isBuffer(copy) ? copy : undefined;
     }
     // The broker is stopping, so never resolve. Resolving with undefined would make the store treat the
@@ -46,9 +45,9 @@ export function recordSource(
  * read error, or may have copies of the next damaged records. Also returns undefined if the list of
  * brokers may be incomplete, as after a restart of this broker or the controllers.
  */
-async function judgeMiss(replication: Replication, { offset }: WantedRecord) {
-  const { client, config, elections, findOthers, state } = replication;
-  const others = await findOthers();
+async function judgeMiss(replica: Replica, { offset }: WantedRecord) {
+  const { client, config, elections, state } = replica;
+  const others = await elections.findOthers();
   const groupSize = Math.max(
     elections.quorum.voters.length,
     state.saved.groupSize ?? 0,
@@ -65,13 +64,13 @@ async function judgeMiss(replication: Replication, { offset }: WantedRecord) {
  * Resolves with the first valid copy. If no broker has one, resolves with two counts: the brokers that
  * lack the record (`answered`, which includes this broker), and the brokers that are down (`away`).
  */
-async function askAll(replication: Replication, wanted: WantedRecord) {
-  const others = await replication.findOthers();
+async function askAll(replica: Replica, wanted: WantedRecord) {
+  const others = await replica.elections.findOthers();
   if (others === undefined) return { answered: 0, away: 1 };
   const misses = { answered: 1, away: 0 };
   const { promise: copy, resolve } = Promise.withResolvers<Buffer>();
   const answers = others.map(async ({ address }) => {
-    const answer = await askOne(replication, address, wanted).catch(requireExpected);
+    const answer = await askOne(replica, address, wanted).catch(requireExpected);
     if (Buffer.isBuffer(answer)) resolve(answer);
     else misses[answer instanceof NetworkError ? 'away' : 'answered']++;
   });
@@ -83,12 +82,13 @@ async function askAll(replication: Replication, wanted: WantedRecord) {
  * the copy must have the same epoch. If the epoch is unknown, the content must prove that the copy is
  * right. Either broker may have lost its epochs, and in a DLedger log the damage may hide the term.
  */
-async function askOne(replication: Replication, address: string, wanted: WantedRecord) {
-  const { client, epochAt } = replication;
-  const copy = await askForRecord(replication, address, wanted.offset);
+async function askOne(replica: Replica, address: string, wanted: WantedRecord) {
+  const asker = askerOf(replica);
+  const { client, epochAt } = asker;
+  const copy = await askForRecord(asker, address, wanted.offset);
   if (wanted.isValid(copy)) {
     if (epochAt(wanted.offset) !== undefined || wanted.resembles(copy)) return copy;
-    return (await hasAny(replication, address, wanted.findWitnesses(copy))) ? copy : undefined;
+    return (await hasAny(asker, address, wanted.findWitnesses(copy))) ? copy : undefined;
   }
   const anyEpoch = { client, epochAt: () => ({ epoch: ANY_EPOCH, start: -1 }) };
   const other = await askForRecord(anyEpoch, address, wanted.offset);
@@ -98,7 +98,14 @@ async function askOne(replication: Replication, address: string, wanted: WantedR
   return wanted.resembles(other) || (await hasAny(anyEpoch, address, later)) ? other : undefined;
 }
 
-type Asker = Pick<Replication, 'client' | 'epochAt'>;
+interface Asker {
+  readonly client: RemotingClient;
+  readonly epochAt: (offset: number) => Epoch | undefined;
+}
+
+export function askerOf({ client, logKind, state }: Replica): Asker {
+  return { client, epochAt: (offset) => logKind.epochAt(state, offset) };
+}
 
 async function hasAny(
   asker: Asker,

@@ -18,7 +18,7 @@ export function openUsers(kernel: Kernel): Sharing<Shared> {
   const { config, options, replication, runtime, store, users } = kernel;
   const userSharing = new UserSharing({ ...kernel, hasEmptyLog: store.writtenEnd === 0 });
   const securedStore = new SecuredStore({ ...kernel, given: options.given });
-  replication.follower.onSecuredMaster = () => securedStore.onSecuredMaster();
+  replication.onSecuredMaster(() => securedStore.onSecuredMaster());
   const isFromBroker = (command: Command): boolean => hasRole(users.findSigner(command), 'broker');
   /** Whether no access check has seen the request, and no server has signed it although servers can. */
   const lacksServerIdentity = (command: Command): boolean => {

@@ -22,6 +22,7 @@ import type { SiteHooks } from '../replication/link.ts';
 import type { RegistrationParts } from '../replication/registration/registration.ts';
 import type { Limits } from '../security/limits.ts';
 import type { Archive } from '../storing/archive.ts';
+import type { KeptCommits } from '../tables/offsets/consumer-offsets.ts';
 import type { OtherReaders } from '../tables/offsets/offset-limit.ts';
 import type { Topic } from '../tables/topics/topic.ts';
 
@@ -132,6 +133,8 @@ export interface Feature {
   readonly listSubscribers?: (parent: string, name: string) => string[];
   /** Further fields for the registration with name servers. */
   readonly routeFields?: RegistrationParts['routeFields'];
+  /** Answers only while this broker is a configured slave. */
+  readonly findSlaveCommits?: () => KeptCommits | undefined;
   /** Whether an elected broker may serve, and what else a second site adds to replication. */
   readonly site?: SiteHooks;
 }
@@ -164,6 +167,7 @@ type Answer =
   | 'otherLags'
   | 'listSubscribers'
   | 'routeFields'
+  | 'findSlaveCommits'
   | 'site';
 
 /** The features of one broker. Ask for hooks when you need them, because features open one by one. */

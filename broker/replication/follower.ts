@@ -111,7 +111,7 @@ export class Follower {
     const followsLog = (): boolean => this.link !== undefined;
     this.metadataCopy = new MetadataCopy({ clock, log, client, store, tables, followsLog });
     // If compacted data is missing, reconnect: the next connection copies it.
-    store.compaction.onLack = () => clock.endOfTurn(() => this.reconnect());
+    store.compaction.onLack(() => clock.endOfTurn(() => this.reconnect()));
   }
 
   get link(): MasterLink | undefined {

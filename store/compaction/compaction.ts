@@ -87,10 +87,6 @@ export interface CompactionPolicy {
 export class Compaction {
   /** Totals since the store was opened. */
   readonly counts = { compactions: 0, failures: 0 };
-  /** Called when a queue turns out to lack old messages. */
-  onLack: () => void = () => undefined;
-  /** Called every second for each queue that lacks messages, if the store has replicas. */
-  whileLacking: (areReadersWaiting: boolean) => void = () => undefined;
   readonly lending: RetentionHold = {
     name: 'a copy of compacted topics',
     givesWay: true,
@@ -99,6 +95,8 @@ export class Compaction {
   readonly #runtime: StoreRuntime;
   readonly #intervalMs: number;
   readonly #queues: Queues;
+  readonly #lackListeners: (() => void)[] = [];
+  readonly #lackingListeners: ((areReadersWaiting: boolean) => void)[] = [];
   readonly #parts: QueueParts & JobParts;
   readonly #failures: SampledWarning;
   readonly #patrol: CompactedPatrol;
@@ -130,7 +128,9 @@ export class Compaction {
       source: new LogSource(parts),
       sizes: pairSizesOf(options.compaction),
       tableBytesMax: options.compaction.tableBytesMax,
-      onLack: () => this.onLack(),
+      onLack: () => {
+        for (const listener of this.#lackListeners) listener();
+      },
       findReaders: (queue) => options.policy?.findTombstoneReaders?.(queue) ?? NO_READERS,
     };
     this.#patrol = new CompactedPatrol(this.#parts, options.scanBytesPerSecond);
@@ -145,6 +145,16 @@ export class Compaction {
         topic.queueOf(parts.queues.topic(name).queue(id), parts.wasCrash).open(parts.wasTheirCrash);
       }
     }
+  }
+
+  /** `listener` runs when a queue turns out to lack old messages. */
+  onLack(listener: () => void): void {
+    this.#lackListeners.push(listener);
+  }
+
+  /** `listener` runs every second for each queue that lacks messages, if the store has replicas. */
+  whileLacking(listener: (areReadersWaiting: boolean) => void): void {
+    this.#lackingListeners.push(listener);
   }
 
   get remover(): FileRemover {
@@ -273,7 +283,9 @@ export class Compaction {
     const { copiedEnd, isDamaged, lacksKeys } = compacted.state;
     if (isDamaged || isTime) this.#rewriting.waiting.add(compacted);
     if (copiedEnd < compacted.queue.maxOffset) this.#copying.waiting.add(compacted);
-    if (lacksKeys && this.#parts.log.segments.hasCopies) this.whileLacking(compacted.awaitsCopy);
+    if (lacksKeys && this.#parts.log.segments.hasCopies) {
+      for (const listener of this.#lackingListeners) listener(compacted.awaitsCopy);
+    }
   }
 
   #startNext(): void {

@@ -37,8 +37,7 @@ export interface TailPage {
 }
 
 export class LostFiles {
-  /** The owner sets this to return the start of a tail not copied yet. Retention keeps that tail. */
-  heldFrom = (): number => Number.POSITIVE_INFINITY;
+  readonly #holds: (() => number | undefined)[] = [];
   readonly #disk: Disk;
   readonly #root: string;
   readonly #folder: string;
@@ -49,6 +48,15 @@ export class LostFiles {
     this.#root = storeFolder;
     this.#folder = `${storeFolder}/gantry-lost`;
     this.#log = log;
+  }
+
+  /** `findStart` returns the start of a tail that has no copy yet. Retention keeps that tail. */
+  hold(findStart: () => number | undefined): void {
+    this.#holds.push(findStart);
+  }
+
+  heldFrom(): number {
+    return Math.min(...this.#holds.map((findStart) => findStart() ?? Number.POSITIVE_INFINITY));
   }
 
   list(): TailRange[] {

@@ -76,6 +76,7 @@ function openActingMaster(kernel: Kernel): Feature {
   const parts = { ...common, master, slave };
   return {
     handlers: progressHandlers(parts),
+    findSlaveCommits: () => slave.commits,
     intercept: (ordinary) => ({
       ...withReturningMaster(parts, ordinary),
       ...(config.lockInStrictMode && strictLockHandlers({ ...common, ordinary })),

@@ -86,7 +86,7 @@ export class MasterSide implements OffsetWatcher {
     const { clock, config, escaped, offsets, ownEscapes } = this.#parts;
     const own = ownEscapes();
     if (own !== undefined) escaped.take(own);
-    offsets.watcher = this;
+    offsets.watch(this);
     this.onReset();
     this.#warnMs = clock.monotonicMs() + WARN_MS;
     if (config.enableSlaveActingMaster) this.#timer = clock.every(TICK_MS, () => this.#tick());
@@ -95,7 +95,7 @@ export class MasterSide implements OffsetWatcher {
   stop(): void {
     this.#timer?.cancel();
     this.#timer = undefined;
-    this.#parts.offsets.watcher = undefined;
+    this.#parts.offsets.unwatch(this);
   }
 
   take(header: RequestHeader<Requests, 'TAKE_SLAVE_PROGRESS'>, progress: SlaveProgress): void {

@@ -233,7 +233,7 @@ test('a late copy of an earlier hand-over does not drop a newer commit', async (
   const property = fc.property(steps, (drawn) => {
     const offsets = new ConsumerOffsets(() => 0);
     const commits = new SlaveCommits(offsets, { isQueue: () => false }, () => undefined);
-    offsets.watcher = commits;
+    offsets.watch(commits);
     let [atSlave, atMaster] = [0, 0];
     const journal: number[] = [];
     for (const step of [...drawn, 'handOver']) {

@@ -15,7 +15,6 @@ import { type ConsumerOffsets, type OffsetWatcher } from '../../tables/offsets/c
 const KEYS_MAX = 100_000;
 
 export interface LightOffsets {
-  atSlave: Pick<SlaveCommits, 'find' | 'keep'> | undefined;
   isQueue(name: string): boolean;
   takeFromSlave(commit: SlaveCommit): void;
 }

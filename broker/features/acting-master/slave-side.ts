@@ -108,15 +108,19 @@ export class SlaveSide implements Saved<SlaveProgress> {
     return this.#commits.isEmpty || this.#takenByStartMs === startMs;
   }
 
+  /** Undefined unless this broker runs as a slave. */
+  get commits(): SlaveCommits | undefined {
+    return this.#timers.length > 0 ? this.#commits : undefined;
+  }
+
   get #hasProgress(): boolean {
     return !this.#commits.isEmpty || !this.#escapes.isEmpty;
   }
 
   start(): void {
-    const { lightOffsets, offsets, runtime } = this.#parts;
+    const { offsets, runtime } = this.#parts;
     this.#loadFile();
-    offsets.watcher = this.#commits;
-    if (lightOffsets) lightOffsets.atSlave = this.#commits;
+    offsets.watch(this.#commits);
     this.#timers = [
       runtime.clock.every(TICK_MS, () => this.#tick()),
       runtime.clock.every(SAVE_MS, () => {
@@ -130,8 +134,7 @@ export class SlaveSide implements Saved<SlaveProgress> {
     this.#stopEscaping();
     this.isActing = false;
     this.#parts.pop.standIn(false);
-    this.#parts.offsets.watcher = undefined;
-    if (this.#parts.lightOffsets) this.#parts.lightOffsets.atSlave = undefined;
+    this.#parts.offsets.unwatch(this.#commits);
     this.#file.saveNow();
   }
 

@@ -30,6 +30,7 @@ export async function openLite(kernel: Kernel): Promise<Sharing<Shared>> {
       tiering: tiering ?? { light: undefined },
       quotas: features.require(openQuotas).receiveQuotas,
       requireShare: kernel.findLimits().requireShare,
+      findSlaveCommits: () => features.answer('findSlaveCommits')?.(),
       whenOffsetsSafe: () => (journal.isOn ? journal.safe() : metadata.saved()),
     },
     kernel,

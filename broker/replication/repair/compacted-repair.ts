@@ -38,7 +38,7 @@ export function repairCompacted(replica: Replica): void {
       runtime.log.error(NO_COPY, { topic: topic.name, queueId });
     }
   };
-  store.compaction.whileLacking = (areReadersWaiting) => {
+  store.compaction.whileLacking((areReadersWaiting) => {
     if (isAsking || lifetime.isStopped || !role.isMaster) return;
     if (!areReadersWaiting && runtime.clock.monotonicMs() < nextMs) return;
     isAsking = true;
@@ -46,7 +46,7 @@ export function repairCompacted(replica: Replica): void {
       if (!(error instanceof DiskError)) throw error;
       isAsking = false;
     });
-  };
+  });
 }
 
 /** Resolves with true if every other broker has sent its copy or has none. */

@@ -13,6 +13,7 @@ import type {
   ConsumerVersion,
   DataVersion,
   GroupOffsets,
+  SlaveCommit,
 } from '../../../protocol/bodies/mod.ts';
 import { halvesOf } from '../../../protocol/mod.ts';
 import { assert, changeState, failedChange } from '../../../runtime/mod.ts';
@@ -41,6 +42,13 @@ export interface OffsetWatcher {
   onReset(): void;
 }
 
+/** The commits that a configured slave keeps until its master fetches them. */
+export interface KeptCommits {
+  find(key: string, queueId: number): number | undefined;
+  /** Throws a `Failure` if there are too many commits. */
+  keep(commit: SlaveCommit): void;
+}
+
 export class ConsumerOffsets {
   readonly #committed = new Map<string, Queues>();
   /** The topics in `#committed` by group, so that a lookup of one group does not search all keys. */
@@ -63,10 +71,18 @@ export class ConsumerOffsets {
   readonly lossTables = new LossTables(() => {
     this.isUnsaved = true;
   });
-  watcher: OffsetWatcher | undefined;
+  #watchers: readonly OffsetWatcher[] = [];
 
   constructor(wallMs: () => number) {
     this.#wallMs = wallMs;
+  }
+
+  watch(watcher: OffsetWatcher): void {
+    this.#watchers = [...this.#watchers, watcher];
+  }
+
+  unwatch(watcher: OffsetWatcher): void {
+    this.#watchers = this.#watchers.filter((other) => other !== watcher);
   }
 
   get version(): DataVersion {
@@ -108,7 +124,7 @@ export class ConsumerOffsets {
       // lowered offset are urgent, because the group would skip messages if they were lost.
       if (former !== offset) {
         this.changes.note(key, former === undefined || offset < former);
-        this.watcher?.onCommit(key, queueId, offset, former);
+        for (const watcher of this.#watchers) watcher.onCommit(key, queueId, offset, former);
         if (offset < (former ?? 0)) this.#forgetVersions(key, queueId);
       }
       if (put(this.#committed, key, queueId, offset)) this.#noteTopic(topic, group);
@@ -152,7 +168,7 @@ export class ConsumerOffsets {
       put(this.#resets, keyOf(topic, group), queueId, offset);
       this.#forgetVersions(keyOf(topic, group), queueId);
       this.changes.note(keyOf(topic, group));
-      this.watcher?.onReset();
+      for (const watcher of this.#watchers) watcher.onReset();
     });
   }
 
@@ -275,7 +291,7 @@ export class ConsumerOffsets {
     if (entry?.resets === undefined) this.#resets.delete(key);
     else this.#resets.set(key, new Map(entry.resets));
     this.#setVersions(key, entry?.versions && copyOf(entry.versions));
-    this.watcher?.onCopied(key, entry);
+    for (const watcher of this.#watchers) watcher.onCopied(key, entry);
   }
 
   /** The content of `consumerOffset.json`, also sent to replicas. */
@@ -302,7 +318,7 @@ export class ConsumerOffsets {
     for (const [key, queues] of pendingResets ?? []) this.#resets.set(key, new Map(queues));
     for (const [key, committed] of offsetTable) {
       this.#set(key, committed);
-      this.watcher?.onCopied(key, { committed });
+      for (const watcher of this.#watchers) watcher.onCopied(key, { committed });
     }
   }
 
@@ -336,7 +352,7 @@ export class ConsumerOffsets {
 
   #delete(key: string): void {
     this.#forget(key);
-    this.watcher?.onDeleted(key);
+    for (const watcher of this.#watchers) watcher.onDeleted(key);
   }
 
   #forget(key: string): void {

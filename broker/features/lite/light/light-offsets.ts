@@ -14,17 +14,9 @@ import type { LightParts } from './parts.ts';
 
 const RESETS_MAX = 10_000;
 
-interface KeptCommits {
-  find(key: string, queueId: number): number | undefined;
-  /** Throws a `Failure` if there are too many commits. */
-  keep(commit: SlaveCommit): void;
-}
-
 export class LightOffsets {
   readonly #parts: LightParts;
   readonly #journal: LightJournal;
-  /** Set while this broker is a configured slave. */
-  atSlave: KeptCommits | undefined;
 
   constructor(parts: LightParts, journal: LightJournal) {
     this.#parts = parts;
@@ -37,7 +29,10 @@ export class LightOffsets {
   }
 
   find(queue: LightQueue, group: string): number | undefined {
-    return this.atSlave?.find(`${queue.name}@${group}`, 0) ?? this.#journal.offsetOf(queue, group);
+    return (
+      this.#parts.findSlaveCommits()?.find(`${queue.name}@${group}`, 0) ??
+      this.#journal.offsetOf(queue, group)
+    );
   }
 
   placeOf(name: string, group: string): GroupQueue {
@@ -47,7 +42,7 @@ export class LightOffsets {
   }
 
   requireWritable(): void {
-    if (this.atSlave === undefined) this.#journal.requireWritable();
+    if (this.#parts.findSlaveCommits() === undefined) this.#journal.requireWritable();
   }
 
   /** Returns false, without a commit, if the consumer has not learned of a reset yet. */
@@ -58,7 +53,7 @@ export class LightOffsets {
     if (queue === undefined || this.find(queue, group) === offset) return true;
     this.#journal.requireRoom(queue, group);
     this.#journal.commit(name, group, offset);
-    this.atSlave?.keep({
+    this.#parts.findSlaveCommits()?.keep({
       key: `${name}@${group}`,
       queueId: 0,
       offset: Math.min(offset, queue.maxOffset),

@@ -11,7 +11,7 @@ import type { LogTables } from '../../../storing/journal/log-tables.ts';
 import type { BrokerRole } from '../../../storing/role.ts';
 import type { RequireShare } from '../../../tables/files/table-limit.ts';
 import type { SubscriptionGroups } from '../../../tables/groups/subscription-groups.ts';
-import type { ConsumerOffsets } from '../../../tables/offsets/consumer-offsets.ts';
+import type { ConsumerOffsets, KeptCommits } from '../../../tables/offsets/consumer-offsets.ts';
 import type { Topics } from '../../../tables/topics/topics.ts';
 import type { TieredParts } from './tiered.ts';
 
@@ -35,5 +35,6 @@ export interface LightParts extends TieredParts {
   readonly logTables: LogTables;
   /** Resolves when the changes of `offsets` are safe. */
   readonly whenOffsetsSafe: () => Promise<void>;
+  readonly findSlaveCommits: () => KeptCommits | undefined;
   readonly schedule: () => void;
 }

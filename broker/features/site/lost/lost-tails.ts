@@ -31,8 +31,7 @@ export class LostTails {
     this.#parts = { ...parts, isWanted: (tail) => this.#isWanted(tail) };
     this.#warning = new SampledWarning(parts.runtime, NO_ROOM);
     this.#tails = this.#files.list().map((range) => new Tail(this.#parts, range));
-    this.#files.heldFrom = () =>
-      this.#all.find(({ place }) => place === 'log')?.range.from ?? Number.POSITIVE_INFINITY;
+    this.#files.hold(() => this.#all.find(({ place }) => place === 'log')?.range.from);
     parts.replica.atStop(() => this.#work);
     this.#enqueue(() => this.#files.removeUnfinished());
     for (const tail of this.#tails) this.#enqueue(() => tail.scan());

@@ -144,6 +144,7 @@ export class Driver {
     const { core, role, state, store } = this.#parts;
     this.step({ kind: 'tick', elapsedMs });
     if (!role.isMaster && !core.isStandingBy) return;
+    assert(core.isElected, 'a leader that is still elected');
     for (const sender of this.replicas.senders) sender.announce(store.confirmOffset, elapsedMs);
     // Records written outside the group become the group's records once a quorum has any of them.
     const { exit } = state.saved;
@@ -238,6 +239,8 @@ export class Driver {
       { admission, core, follower, journal, role, runtime, state, store, topics },
     ) => {
       assert(follower.master === undefined, 'a master that follows no other');
+      assert(follower.link === undefined, 'a master that copies no log');
+      assert(core.isElected, 'an election before a broker becomes the master');
       const hasLostTables = state.saved.lack === 'tables' && this.#lastLoss !== undefined;
       state.noteComplete();
       follower.metadataCopy.onOtherMaster();

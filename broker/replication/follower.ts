@@ -212,6 +212,7 @@ export class Follower {
     ownId: number,
     upstream = this.#group,
   ): void {
+    assert(epoch >= this.#role.epoch, 'a role in an epoch that does not fall');
     if (!this.follow(master?.address)) this.#parts.journal().onOtherMaster();
     this.#role = { epoch, ownId };
     this.#logAddress = master?.log;

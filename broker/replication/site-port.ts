@@ -1,5 +1,5 @@
 /** What the feature of a second site may read and do in a group with controllers. */
-import type { Address, Connection, ConnectionEvents } from '../../runtime/mod.ts';
+import { type Address, assert, type Connection, type ConnectionEvents } from '../../runtime/mod.ts';
 import type { ControllerElections } from './controllers/elections.ts';
 import type { Replica } from './elections.ts';
 import type { Prepared } from './log-fit.ts';
@@ -125,6 +125,7 @@ export class SitePort {
   /** Copies the log of the other site's broker at `address`. Without an address, copies nothing. */
   copyFrom(address: Address | undefined, path: SitePath): void {
     const { core, driver, follower, state } = this.#replica;
+    assert(core.isStandingBy, 'that only the elected broker of a standby copies the other site');
     const upstream = address && new SiteUpstream(this.#replica, state, path);
     follower.followElected(
       address && { address, log: address },

@@ -7,7 +7,8 @@
 import { Failure, METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
 import { type Address, parseAddress } from '../../runtime/mod.ts';
 import type { LogLoss } from '../clients/lost-offsets/loss-watch.ts';
-import type { ElectionParts, Elections } from './elections.ts';
+import type { ElectionParts } from './driver.ts';
+import type { Elections } from './elections.ts';
 import type { Others } from './members.ts';
 import type { Quorum } from './quorum.ts';
 import type { MasterAddresses } from './registration/registration.ts';

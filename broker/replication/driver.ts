@@ -38,6 +38,26 @@ export interface DriverParts extends Member {
   readonly elections: () => Elections;
 }
 
+/** What the elections get. */
+export interface ElectionParts extends Member {
+  readonly driver: Pick<Driver, Reading | 'handOver' | 'lead' | 'standBy' | 'step' | 'tick'>;
+}
+
+type Reading =
+  | 'acknowledgedEnd'
+  | 'inheritedEnd'
+  | 'isLeading'
+  | 'ownId'
+  | 'promisedEnd'
+  | 'replicas'
+  | 'requiredCopies';
+
+/** All parts of replication. */
+export interface Replica<Source extends Elections = Elections> extends Member {
+  readonly driver: Driver;
+  readonly elections: Source;
+}
+
 type Performers = {
   readonly [E in Effect as E['kind']]: (effect: E, parts: DriverParts) => void;
 };

@@ -6,8 +6,6 @@ import type { brokerRequests } from '../../protocol/mod.ts';
 import type { Handlers, RemotingServer, ServerParts } from '../../remoting/mod.ts';
 import type { LogLoss } from '../clients/lost-offsets/loss-watch.ts';
 import type { ElectionResult, Facts } from './core-events.ts';
-import type { Driver } from './driver.ts';
-import type { Member } from './member.ts';
 import type { diskCounter, Others } from './members.ts';
 
 /** Opens an additional server that uses the broker's TLS settings and access check. */
@@ -17,25 +15,6 @@ export type OpenPort = (
 ) => Promise<RemotingServer>;
 
 export type GroupHandlers = Partial<Handlers<typeof brokerRequests>>;
-
-export interface ElectionParts extends Member {
-  readonly driver: Pick<Driver, Reading | 'handOver' | 'lead' | 'standBy' | 'step' | 'tick'>;
-}
-
-type Reading =
-  | 'acknowledgedEnd'
-  | 'inheritedEnd'
-  | 'isLeading'
-  | 'ownId'
-  | 'promisedEnd'
-  | 'replicas'
-  | 'requiredCopies';
-
-/** All parts of replication. */
-export interface Replica<Source extends Elections = Elections> extends Member {
-  readonly driver: Driver;
-  readonly elections: Source;
-}
 
 export interface Elections extends Pick<Facts, 'contact' | 'peers' | 'quorum'> {
   /** The broker id to use as the slave of an elected master; 0 until the id is assigned. */

@@ -1,6 +1,6 @@
 /** The gauges of a broker's role and replicas. Only a master knows its replicas. */
 import type { BrokerMeter } from '../metrics.ts';
-import type { Replica } from './elections.ts';
+import type { Replica } from './driver.ts';
 
 export function observeReplication(metrics: BrokerMeter, replica: Replica): void {
   const { config, core, elections, role } = replica;

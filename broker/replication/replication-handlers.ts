@@ -14,7 +14,8 @@ import {
   type RequestHeader,
 } from '../../protocol/mod.ts';
 import { formatAddress } from '../../runtime/mod.ts';
-import type { GroupHandlers, Replica } from './elections.ts';
+import type { Replica } from './driver.ts';
+import type { GroupHandlers } from './elections.ts';
 import type { Prepared } from './log-fit.ts';
 import { withoutAnswer } from './members.ts';
 import { findTimeAt } from './own-log.ts';

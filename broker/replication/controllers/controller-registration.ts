@@ -12,7 +12,7 @@ import { syncStateSet } from '../../../protocol/bodies/mod.ts';
 import { type ResponseHeader, controllerRequests as rows } from '../../../protocol/mod.ts';
 import { formatAddress, readText, replaceFile } from '../../../runtime/mod.ts';
 import { heartbeatTimeoutMs } from '../../config.ts';
-import type { ElectionParts } from '../elections.ts';
+import type { ElectionParts } from '../driver.ts';
 import { requireExpected } from '../members.ts';
 import { type Controllers, isRefusal } from './controllers.ts';
 import { LagWarning } from './lag-warning.ts';

@@ -18,7 +18,8 @@ import {
   sleep,
 } from '../../../runtime/mod.ts';
 import type { ElectionResult, Facts } from '../core-events.ts';
-import type { ElectionParts, Elections } from '../elections.ts';
+import type { ElectionParts } from '../driver.ts';
+import type { Elections } from '../elections.ts';
 import {
   askForFacts,
   diskCounter,

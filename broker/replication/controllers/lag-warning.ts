@@ -4,7 +4,7 @@
  * controllers no longer know about the lag, and could elect this replica.
  */
 import type { Timer } from '../../../runtime/mod.ts';
-import type { ElectionParts } from '../elections.ts';
+import type { ElectionParts } from '../driver.ts';
 
 /** The time that the master needs to notice a restore and to wait for all members again. */
 const MASTER_LEARNS_MS = 2000;

@@ -13,7 +13,7 @@ import { syncStateSet as setBody } from '../../../protocol/bodies/mod.ts';
 import { controllerRequests } from '../../../protocol/mod.ts';
 import { assert, NetworkError } from '../../../runtime/mod.ts';
 import { inSyncMinOf } from '../../storing/implied-copies.ts';
-import type { ElectionParts } from '../elections.ts';
+import type { ElectionParts } from '../driver.ts';
 import { requireExpected } from '../members.ts';
 import { type Quorum, type Rule, reachedBy } from '../quorum.ts';
 import type { GroupState } from './controller-registration.ts';

@@ -9,7 +9,8 @@ import { type LogPosition, type StreamMessage, StreamRaft, type Vote } from '../
 import { formatAddress, SampledWarning, sleep } from '../../../runtime/mod.ts';
 import type { Terms } from '../../../store/mod.ts';
 import type { ElectionResult, Facts } from '../core-events.ts';
-import type { ElectionParts, Elections, OpenPort } from '../elections.ts';
+import type { ElectionParts } from '../driver.ts';
+import type { Elections, OpenPort } from '../elections.ts';
 import { PLAIN_EPOCH } from '../epochs.ts';
 import { diskCounter, type Others } from '../members.ts';
 import { findDiskError } from '../state/reserve-file.ts';

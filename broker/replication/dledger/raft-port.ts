@@ -12,7 +12,8 @@ import {
 import { dispatcher, NO_ANSWER, PeerSender } from '../../../remoting/mod.ts';
 import { type Address, changeState, formatAddress, SampledWarning } from '../../../runtime/mod.ts';
 import type { Master } from '../core-events.ts';
-import type { ElectionParts, OpenPort } from '../elections.ts';
+import type { ElectionParts } from '../driver.ts';
+import type { OpenPort } from '../elections.ts';
 import { type Peer, peersOf } from './options.ts';
 
 const MIXED =

@@ -6,7 +6,7 @@ import { ANY_EPOCH, brokerRequests } from '../../../protocol/mod.ts';
 import type { RemotingClient } from '../../../remoting/mod.ts';
 import { formatAddress, NetworkError, sleep } from '../../../runtime/mod.ts';
 import type { RecordSource, WantedRecord } from '../../../store/mod.ts';
-import type { Replica } from '../elections.ts';
+import type { Replica } from '../driver.ts';
 import type { Epoch } from '../epochs.ts';
 import { askForFacts, requireExpected } from '../members.ts';
 

@@ -9,7 +9,7 @@ import { type Address, parseAddress } from '../../runtime/mod.ts';
 import type { LogLoss } from '../clients/lost-offsets/loss-watch.ts';
 import type { ElectionParts } from './driver.ts';
 import type { Elections } from './elections.ts';
-import type { Others } from './members.ts';
+import type { Others } from './other-members.ts';
 import type { Quorum } from './quorum.ts';
 import type { MasterAddresses } from './registration/registration.ts';
 

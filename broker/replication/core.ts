@@ -25,7 +25,7 @@
  * The newest log wins even if its store lacks its first files or its tables. Such a winner only *feeds*
  * its replicas: it sends them its log, stays a slave, writes nothing, and hands over to the first
  * replica in sync. It writes no snapshot, so only replicas with complete stores can follow it. It
- * becomes master if no other broker has more data (`members.ts`).
+ * becomes master if no other broker has more data (`other-members.ts`).
  *
  * The elected broker of a standby site stays a slave too, and begins no epoch. It copies the log of the
  * other site (`../features/site/`), passes it on to its replicas, and confirms it by the same quorum rule.

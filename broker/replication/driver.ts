@@ -12,7 +12,7 @@ import type { Topics } from '../tables/topics/topics.ts';
 import type { Effect, Event } from './core-events.ts';
 import type { Elections } from './elections.ts';
 import type { Member } from './member.ts';
-import { whenNoneHasMore } from './members.ts';
+import { whenNoneHasMore } from './other-members.ts';
 import { Replicas } from './replicas.ts';
 import { findDiskError } from './state/reserve-file.ts';
 

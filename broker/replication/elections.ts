@@ -6,7 +6,7 @@ import type { brokerRequests } from '../../protocol/mod.ts';
 import type { Handlers, RemotingServer, ServerParts } from '../../remoting/mod.ts';
 import type { LogLoss } from '../clients/lost-offsets/loss-watch.ts';
 import type { ElectionResult, Facts } from './core-events.ts';
-import type { diskCounter, Others } from './members.ts';
+import type { diskCounter, Others } from './other-members.ts';
 
 /** Opens an additional server that uses the broker's TLS settings and access check. */
 export type OpenPort = (

@@ -17,10 +17,7 @@ import {
   sleep,
   type Timer,
 } from '../../runtime/mod.ts';
-import type { Master } from './core-events.ts';
-import type { LogHistory } from './epochs.ts';
-import { type LinkParts, PULSE_MS } from './link.ts';
-import { askForHistory } from './log-comparison.ts';
+import { askForHistory } from './comparison/log-comparison.ts';
 import {
   type Fit,
   findGap,
@@ -29,10 +26,13 @@ import {
   type OwnLog,
   offersLostTail,
   type Prepared,
-} from './log-fit.ts';
+} from './comparison/log-fit.ts';
+import { describeLog } from './comparison/own-log.ts';
+import type { Master } from './core-events.ts';
+import type { LogHistory } from './epochs.ts';
+import { type LinkParts, PULSE_MS } from './link.ts';
 import { MasterLink } from './master-link.ts';
-import { askForFacts, withoutAnswer } from './members.ts';
-import { describeLog } from './own-log.ts';
+import { askForFacts, withoutAnswer } from './other-members.ts';
 import { MetadataCopy } from './polling/metadata-copy.ts';
 import { refuse } from './protocols.ts';
 import { copyCompacted } from './repair/compacted-copy.ts';

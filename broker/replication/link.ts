@@ -5,7 +5,7 @@ import { type Address, DiskError, NetworkError, type Runtime } from '../../runti
 import { type ReplicaStore, type SearchStore, StoreError } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { MetadataJournal } from '../storing/journal/journal.ts';
-import type { Prepared } from './log-fit.ts';
+import type { Prepared } from './comparison/log-fit.ts';
 import type { LogKind } from './log-kinds.ts';
 
 export const PULSE_MS = 1000;

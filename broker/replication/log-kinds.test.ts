@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { epochCache } from '../../protocol/bodies/mod.ts';
-import type { Readers } from './log-comparison.ts';
+import type { Readers } from './comparison/log-comparison.ts';
 import { LOG_KINDS } from './log-kinds.ts';
 
 const MASTER = { host: 'master', port: 10_911 };

@@ -1,9 +1,19 @@
 /** The rules that differ between replication modes: how to compare logs, and which records to keep. */
 import { type Address, DiskError } from '../../runtime/mod.ts';
 import type { AppendStore, LogStore } from '../../store/mod.ts';
+import {
+  askForHistory,
+  findCommonEnd,
+  hasOtherStart,
+  type Readers,
+} from './comparison/log-comparison.ts';
+import {
+  type FitRules,
+  findAcknowledged,
+  findConfirmed,
+  type MasterLog,
+} from './comparison/log-fit.ts';
 import { type Epoch, PLAIN_EPOCH } from './epochs.ts';
-import { askForHistory, findCommonEnd, hasOtherStart, type Readers } from './log-comparison.ts';
-import { type FitRules, findAcknowledged, findConfirmed, type MasterLog } from './log-fit.ts';
 import { Protocol } from './protocols.ts';
 import type { ReplicaState } from './state/replica-state.ts';
 

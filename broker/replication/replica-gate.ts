@@ -15,8 +15,8 @@ import {
   formatAddress,
   SampledWarning,
 } from '../../runtime/mod.ts';
+import type { Prepared } from './comparison/log-fit.ts';
 import type { LinkParts } from './link.ts';
-import type { Prepared } from './log-fit.ts';
 
 /** The first byte of a TLS handshake and of a ticket. Both replication protocols begin with 0. */
 const [TLS_START, TICKET_START] = [0x16, 0x54];

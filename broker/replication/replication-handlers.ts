@@ -14,11 +14,11 @@ import {
   type RequestHeader,
 } from '../../protocol/mod.ts';
 import { formatAddress } from '../../runtime/mod.ts';
+import type { Prepared } from './comparison/log-fit.ts';
+import { findTimeAt } from './comparison/own-log.ts';
 import type { Replica } from './driver.ts';
 import type { GroupHandlers } from './elections.ts';
-import type { Prepared } from './log-fit.ts';
-import { withoutAnswer } from './members.ts';
-import { findTimeAt } from './own-log.ts';
+import { withoutAnswer } from './other-members.ts';
 import { describeMissed } from './site-state.ts';
 
 const SHARED_OPTIONS = ['brokerName', 'mappedFileSizeCommitLog', 'timerPrecisionMs'] as const;

@@ -1,8 +1,8 @@
 /** What the feature of a second site may read and do in a group with controllers. */
 import { type Address, assert, type Connection, type ConnectionEvents } from '../../runtime/mod.ts';
+import type { Prepared } from './comparison/log-fit.ts';
 import type { ControllerElections } from './controllers/elections.ts';
 import type { Replica } from './driver.ts';
-import type { Prepared } from './log-fit.ts';
 import { adoptMissed, hasTwoSites } from './site-state.ts';
 import type { Saved } from './state/state-file.ts';
 import { type SitePath, SiteUpstream } from './upstream.ts';

@@ -2,7 +2,7 @@
 import { ConfigError } from '../../config/mod.ts';
 import { generationOf } from '../../protocol/bodies/mod.ts';
 import type { BrokerConfig } from '../config.ts';
-import type { Prepared } from './log-fit.ts';
+import type { Prepared } from './comparison/log-fit.ts';
 import type { ReplicaState } from './state/replica-state.ts';
 
 /** Stays true on a standby even if the site options are removed. */

@@ -5,10 +5,10 @@
 import { generationOf } from '../../protocol/bodies/mod.ts';
 import { RemotingClient, withinGroup } from '../../remoting/mod.ts';
 import type { Address, Connection, ConnectionEvents } from '../../runtime/mod.ts';
+import type { MasterLog, Prepared } from './comparison/log-fit.ts';
+import { isOtherLog } from './comparison/other-log.ts';
+import { describeLog, findTimeAt } from './comparison/own-log.ts';
 import type { LinkParts } from './link.ts';
-import type { MasterLog, Prepared } from './log-fit.ts';
-import { isOtherLog } from './other-log.ts';
-import { describeLog, findTimeAt } from './own-log.ts';
 import { TABLE_BYTES_MAX } from './polling/master-tables.ts';
 import { refuse } from './protocols.ts';
 import type { FetchCompacted } from './repair/compacted-copy.ts';

@@ -17,7 +17,7 @@ import type {
   RetentionStore,
   StorePolicy,
 } from '../../../store/mod.ts';
-import { requireExpected } from '../../replication/members.ts';
+import { requireExpected } from '../../replication/other-members.ts';
 import type { Replication } from '../../replication/replication.ts';
 import type { BrokerRole } from '../../storing/role.ts';
 import { Changes } from '../../tables/files/changes.ts';

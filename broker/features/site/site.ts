@@ -13,8 +13,8 @@ import {
 } from '../../../protocol/bodies/mod.ts';
 import { RemotingClient } from '../../../remoting/mod.ts';
 import { type Address, formatAddress, SampledWarning, sleep } from '../../../runtime/mod.ts';
+import type { Prepared } from '../../replication/comparison/log-fit.ts';
 import type { SiteHooks } from '../../replication/link.ts';
-import type { Prepared } from '../../replication/log-fit.ts';
 import type { SitePort } from '../../replication/site-port.ts';
 import { LogStream, UNLIMITED_MS } from './log-stream.ts';
 import { LostTails } from './lost/lost-tails.ts';

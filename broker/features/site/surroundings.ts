@@ -15,7 +15,7 @@ import {
 } from '../../../protocol/bodies/mod.ts';
 import { Failure } from '../../../protocol/mod.ts';
 import { formatAddress, readText, replaceFile } from '../../../runtime/mod.ts';
-import { requireExpected } from '../../replication/members.ts';
+import { requireExpected } from '../../replication/other-members.ts';
 import { findDiskError } from '../../replication/state/reserve-file.ts';
 import { NO_KEY } from '../../security/keys/key.ts';
 import { visitClusterGroups } from '../../security/users/cluster-groups.ts';

@@ -13,7 +13,7 @@ import { type ResponseHeader, controllerRequests as rows } from '../../../protoc
 import { formatAddress, readText, replaceFile } from '../../../runtime/mod.ts';
 import { heartbeatTimeoutMs } from '../../config.ts';
 import type { ElectionParts } from '../driver.ts';
-import { requireExpected } from '../members.ts';
+import { requireExpected } from '../other-members.ts';
 import { type Controllers, isRefusal } from './controllers.ts';
 import { LagWarning } from './lag-warning.ts';
 

@@ -14,7 +14,7 @@ import {
 import { formatAddress, NetworkError } from '../../../runtime/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
 import type { Lifetime } from '../member.ts';
-import { requireExpected } from '../members.ts';
+import { requireExpected } from '../other-members.ts';
 
 const ASK_MS = 1000;
 /** After this time, a request whose answer was lost can no longer take effect. */

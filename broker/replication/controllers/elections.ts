@@ -28,7 +28,7 @@ import {
   type Others,
   requireExpected,
   withoutAnswer,
-} from '../members.ts';
+} from '../other-members.ts';
 import { claimStore, hasTwoSites } from '../site-state.ts';
 import { ControllerRegistration, type GroupState, stateOf } from './controller-registration.ts';
 import { Controllers, isRefusal, UNSURE_MS } from './controllers.ts';

@@ -14,7 +14,7 @@ import { controllerRequests } from '../../../protocol/mod.ts';
 import { assert, NetworkError } from '../../../runtime/mod.ts';
 import { inSyncMinOf } from '../../storing/implied-copies.ts';
 import type { ElectionParts } from '../driver.ts';
-import { requireExpected } from '../members.ts';
+import { requireExpected } from '../other-members.ts';
 import { type Quorum, type Rule, reachedBy } from '../quorum.ts';
 import type { GroupState } from './controller-registration.ts';
 import { type Controllers, isRefusal, UNSURE_MS } from './controllers.ts';

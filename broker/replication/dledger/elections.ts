@@ -12,7 +12,7 @@ import type { ElectionResult, Facts } from '../core-events.ts';
 import type { ElectionParts } from '../driver.ts';
 import type { Elections, OpenPort } from '../elections.ts';
 import { PLAIN_EPOCH } from '../epochs.ts';
-import { diskCounter, type Others } from '../members.ts';
+import { diskCounter, type Others } from '../other-members.ts';
 import { findDiskError } from '../state/reserve-file.ts';
 import { listOf, type Peer, peersOf } from './options.ts';
 import { RaftPort } from './raft-port.ts';

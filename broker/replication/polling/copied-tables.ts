@@ -20,7 +20,7 @@ import { brokerRequests, halvesOf, isSystemGroup, isSystemTopic } from '../../..
 import { backOffMs, type Log, type Slices, visitInSlices } from '../../../runtime/mod.ts';
 import type { ReplicaStore } from '../../../store/mod.ts';
 import type { PolledTables } from '../../storing/journal/tables.ts';
-import { isShared } from '../log-comparison.ts';
+import { isShared } from '../comparison/log-comparison.ts';
 import { type PolledMaster, requireFollowed, runFor } from './master-tables.ts';
 
 /** A slice of this many entries is about a millisecond of work. */

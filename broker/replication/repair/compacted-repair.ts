@@ -6,7 +6,7 @@
 import { DiskError } from '../../../runtime/mod.ts';
 import { StoreError } from '../../../store/mod.ts';
 import type { Replica } from '../driver.ts';
-import { requireExpected } from '../members.ts';
+import { requireExpected } from '../other-members.ts';
 import { askForOffer } from './compacted-copy.ts';
 import { askerOf, askForRecord } from './record-source.ts';
 

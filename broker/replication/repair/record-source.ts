@@ -8,7 +8,7 @@ import { formatAddress, NetworkError, sleep } from '../../../runtime/mod.ts';
 import type { RecordSource, WantedRecord } from '../../../store/mod.ts';
 import type { Replica } from '../driver.ts';
 import type { Epoch } from '../epochs.ts';
-import { askForFacts, requireExpected } from '../members.ts';
+import { askForFacts, requireExpected } from '../other-members.ts';
 
 /** After this many attempts, one a second, the repair stops waiting for a broker that is down. */
 const ATTEMPTS_MAX = 60;

@@ -1,11 +1,11 @@
 /** What a replica knows about its own log when it compares the log with a master's (`log-fit.ts`). */
-import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
-import type { ConsumeQueue, QueueStore } from '../../store/mod.ts';
-import { hasUnconfirmedDeletion } from '../storing/journal/records.ts';
-import { findMessage } from '../storing/store-message.ts';
-import type { LinkParts } from './link.ts';
+import { METADATA_JOURNAL_TOPIC } from '../../../protocol/mod.ts';
+import type { ConsumeQueue, QueueStore } from '../../../store/mod.ts';
+import { hasUnconfirmedDeletion } from '../../storing/journal/records.ts';
+import { findMessage } from '../../storing/store-message.ts';
+import type { LinkParts } from '../link.ts';
+import type { ReplicaState } from '../state/replica-state.ts';
 import type { OwnLog } from './log-fit.ts';
-import type { ReplicaState } from './state/replica-state.ts';
 
 const HOUR_MS = 3_600_000;
 

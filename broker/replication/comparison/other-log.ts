@@ -3,9 +3,9 @@
  * records. But a site that was rebuilt, empty or from a backup, reuses epochs. So records are compared
  * too.
  */
-import type { Address } from '../../runtime/mod.ts';
-import type { QueueStore } from '../../store/mod.ts';
-import { journalQueue } from '../storing/journal/records.ts';
+import type { Address } from '../../../runtime/mod.ts';
+import type { QueueStore } from '../../../store/mod.ts';
+import { journalQueue } from '../../storing/journal/records.ts';
 import { isShared, type Readers } from './log-comparison.ts';
 import { findSharedEnd, hasOtherGeneration, type MasterLog, type OwnLog } from './log-fit.ts';
 import { findTimeAt } from './own-log.ts';

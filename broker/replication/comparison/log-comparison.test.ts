@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { brokerRequests } from '../../protocol/mod.ts';
-import { RemotingClient } from '../../remoting/mod.ts';
-import { NetworkError } from '../../runtime/mod.ts';
-import { SERVERS } from '../../test/cluster/spec.ts';
-import { withClosedCluster } from '../../test/fakes/closed-cluster.ts';
-import { plantBug } from '../../test/fakes/planted-bug.ts';
+import { brokerRequests } from '../../../protocol/mod.ts';
+import { RemotingClient } from '../../../remoting/mod.ts';
+import { NetworkError } from '../../../runtime/mod.ts';
+import { SERVERS } from '../../../test/cluster/spec.ts';
+import { withClosedCluster } from '../../../test/fakes/closed-cluster.ts';
+import { plantBug } from '../../../test/fakes/planted-bug.ts';
 import { isShared } from './log-comparison.ts';
 
 test('a record that the master has, but does not show, is no reason to cut the log', () =>

@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { LogHistory } from './epochs.ts';
+import type { LogHistory } from '../epochs.ts';
+import { LOG_KINDS } from '../log-kinds.ts';
 import { fitLog, type MasterLog, type OwnLog } from './log-fit.ts';
-import { LOG_KINDS } from './log-kinds.ts';
 
 const RECORD = 10;
 

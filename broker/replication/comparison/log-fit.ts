@@ -7,12 +7,12 @@
  * not wait for replicas always accepts it.
  */
 
-import { generationOf } from '../../protocol/bodies/mod.ts';
-import type { brokerRequests, ResponseHeader } from '../../protocol/mod.ts';
-import type { TailRange } from '../../store/mod.ts';
-import { commonEnd, type LogHistory } from './epochs.ts';
-import type { Protocol } from './protocols.ts';
-import type { Saved } from './state/state-file.ts';
+import { generationOf } from '../../../protocol/bodies/mod.ts';
+import type { brokerRequests, ResponseHeader } from '../../../protocol/mod.ts';
+import type { TailRange } from '../../../store/mod.ts';
+import { commonEnd, type LogHistory } from '../epochs.ts';
+import type { Protocol } from '../protocols.ts';
+import type { Saved } from '../state/state-file.ts';
 
 export interface FitRules {
   /** If the protocol has epochs, a replica can be elected and must track missing tables and files. */

@@ -88,7 +88,7 @@ test('the status keeps the name of the group while the spec is invalid', async (
   await settle();
   const live = world.kube.find<KubeObject & { spec: object }>(resources.consumerGroups, 'billing');
   const edited = { ...live, spec: { ...live?.spec, retry: { maxTimes: -1 } } };
-  world.kube.put(edited as KubeObject);
+  world.kube.put(edited as never);
   await settle();
   expect(world.condition('consumerGroups', 'billing', 'Ready')).toMatchObject({ status: 'False' });
   expect(world.kube.find(resources.consumerGroups, 'billing')?.status).toMatchObject({

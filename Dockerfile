@@ -16,7 +16,7 @@ FROM ${NODE} AS build
 RUN mkdir /libraries && cp --parents /usr/lib/*/libatomic.so.1 /libraries
 WORKDIR /source
 COPY package.json package-lock.json ./
-COPY libraries/package.json libraries/
+COPY tools/libraries/package.json tools/libraries/
 RUN npm ci --ignore-scripts
 COPY . .
 RUN node tools/image/stage.ts /image

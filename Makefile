@@ -126,12 +126,12 @@ bench-smoke: $(STAMP) ## that the benchmark runs and its totals agree, in about 
 	@test -f dist/client.js || npm run build
 	@PEER_QUICK_START=yes npm run bench -- --size smoke
 
-website/$(STAMP): website/package-lock.json
-	@npm ci --prefix website --ignore-scripts --no-audit --no-fund
+tools/website/site/$(STAMP): tools/website/site/package-lock.json
+	@npm ci --prefix tools/website/site --ignore-scripts --no-audit --no-fund
 	@touch $@
 
 .PHONY: docs
-docs: $(STAMP) website/$(STAMP) ## website/dist, the documentation site, with its links checked (ARGS=--serve)
+docs: $(STAMP) tools/website/site/$(STAMP) ## tools/website/site/dist, the documentation site, with its links checked (ARGS=--serve)
 	@npm run -s docs -- $(ARGS)
 
 image: $(STAMP) ## dist/image.tar, the image of all roles, without registry or container engine

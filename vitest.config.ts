@@ -8,15 +8,15 @@ import { parseCLI } from 'vitest/node';
 import { byLevel, level } from './test/levels/level.ts';
 import { LivesFirst } from './test/levels/lives-first.ts';
 import { type Project, patternsOf } from './test/levels/projects.ts';
-import { layers } from './tools/architecture.ts';
+import { sourceFolders } from './tools/architecture.ts';
 
 // Workers and the programs that they start keep compiled code between runs.
 process.env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, 'node_modules/.cache/gantry');
 
-const components = layers.flat().join(',');
+const components = sourceFolders.join(',');
 const namesPaths = parseCLI(['vitest', ...process.argv.slice(2)]).filter.length > 0;
 /** With coverage the lives take more than twice as long, and add little to it. */
-const unmeasured = process.argv.includes('--coverage') ? ['simulation/**'] : [];
+const unmeasured = process.argv.includes('--coverage') ? ['test/simulation/**'] : [];
 
 /** A run that names paths gets their files of all levels. */
 function project(name: Project) {

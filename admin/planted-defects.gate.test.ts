@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Admin } from '../client/mod.ts';
-import { type Defect, findDefect } from '../simulation/cluster-life/planted-defects.ts';
 import { replace } from '../test/planted-defects.ts';
+import { type Defect, findDefect } from '../test/simulation/cluster-life/planted-defects.ts';
 
 const defects: Record<string, Defect> = {
   'the admin layer changes a topic only in the first broker group': {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { RemotingClient } from '../network/remoting/mod.ts';
 import {
   brokerRequests,
   decodeRecords,
@@ -6,9 +7,7 @@ import {
   parseIp,
   parseProperties,
 } from '../protocol/mod.ts';
-import { RemotingClient } from '../remoting/mod.ts';
 import { sleep } from '../runtime/mod.ts';
-import { Simulation } from '../simulation/mod.ts';
 import {
   BROKER_AT,
   type BrokerWorld,
@@ -17,6 +16,7 @@ import {
   sendHeader,
   withBroker,
 } from '../test/fakes/broker-world.ts';
+import { Simulation } from '../test/simulation/mod.ts';
 import { startBroker } from './mod.ts';
 
 const body = Buffer.from('hello');

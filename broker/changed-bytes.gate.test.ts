@@ -8,12 +8,12 @@ import {
   METADATA_JOURNAL_TOPIC,
   SYS_FLAG,
 } from '../protocol/mod.ts';
-import { ActingPair } from '../simulation/clusters/acting-pair.ts';
-import { Cluster } from '../simulation/life/cluster.ts';
-import { DledgerCluster } from '../simulation/life/dledger-cluster.ts';
-import { GroupClient } from '../simulation/life/group-client.ts';
-import type { Host, Simulation } from '../simulation/mod.ts';
 import { byLevel, firstSeed } from '../test/levels/level.ts';
+import { ActingPair } from '../test/simulation/clusters/acting-pair.ts';
+import { Cluster } from '../test/simulation/life/cluster.ts';
+import { DledgerCluster } from '../test/simulation/life/dledger-cluster.ts';
+import { GroupClient } from '../test/simulation/life/group-client.ts';
+import type { Host, Simulation } from '../test/simulation/mod.ts';
 import { DrivenStore, FOLDER } from '../test/stores/driven-store.ts';
 import type { Broker } from './mod.ts';
 import { ReplicaState } from './replication/state/replica-state.ts';

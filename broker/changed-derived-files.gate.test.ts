@@ -3,11 +3,11 @@ import process from 'node:process';
 import { assert, beforeAll, expect, test } from 'vitest';
 import { decodeRecords, PROPERTY, parseProperties, TIMER_TOPIC } from '../protocol/mod.ts';
 import { FatalError } from '../runtime/mod.ts';
-import { STORE } from '../simulation/clusters/servers.ts';
-import { type ModeName, replicatedModes } from '../simulation/life/modes.ts';
-import type { Host } from '../simulation/mod.ts';
 import { Group } from '../test/fakes/group-world.ts';
 import { byLevel, firstSeed } from '../test/levels/level.ts';
+import { STORE } from '../test/simulation/clusters/servers.ts';
+import { type ModeName, replicatedModes } from '../test/simulation/life/modes.ts';
+import type { Host } from '../test/simulation/mod.ts';
 
 const COUNT = 6;
 const BODIES = Array.from({ length: COUNT }, (_, index) => 'x'.repeat(index + 1));

@@ -8,8 +8,8 @@ import {
   responseCodes,
   SCHEDULE_TOPIC,
 } from '../protocol/mod.ts';
-import { STORE } from '../simulation/clusters/servers.ts';
 import { Group } from '../test/fakes/group-world.ts';
+import { STORE } from '../test/simulation/clusters/servers.ts';
 import type { Broker } from './mod.ts';
 import { readBack } from './storing/journal/records.ts';
 

@@ -2,11 +2,11 @@
 import { expect, test } from 'vitest';
 import { decodeRecords } from '../protocol/mod.ts';
 import { type Disk, replaceFile } from '../runtime/mod.ts';
-import { STORE } from '../simulation/clusters/servers.ts';
-import type { Host } from '../simulation/mod.ts';
 import { StoreError, verifyChecksum } from '../store/mod.ts';
 import { Group } from '../test/fakes/group-world.ts';
 import { byLevel, firstSeed } from '../test/levels/level.ts';
+import { STORE } from '../test/simulation/clusters/servers.ts';
+import type { Host } from '../test/simulation/mod.ts';
 
 const QUEUE = { consumerGroup: 'billing', topic: 'orders', queueId: 0 };
 const CONFIG = `${STORE}/config`;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { loadConfig } from '../config/mod.ts';
+import { loadConfig } from '../runtime/config/mod.ts';
 import { brokerSchema } from './config.ts';
 
 const host = { name: 'box', address: '10.1.2.3', homeFolder: '/home/mq', environment: {} };

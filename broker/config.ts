@@ -27,7 +27,7 @@ import {
   tlsOptions,
   tokenOptions,
   tracingOptions,
-} from '../config/mod.ts';
+} from '../runtime/config/mod.ts';
 import { popping } from './consume/pop/options.ts';
 import { acting } from './features/acting-master/options.ts';
 import { backingUp, checkBackups, restoring } from './features/backup/options.ts';

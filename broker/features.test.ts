@@ -1,11 +1,11 @@
 /** The layers make sure that only the list imports an optional feature, so the rest compiles without it. */
 import { expect, test } from 'vitest';
+import { RemotingClient } from '../network/remoting/mod.ts';
 import { brokerRequests, decodeRecords } from '../protocol/mod.ts';
-import { RemotingClient } from '../remoting/mod.ts';
-import { brokerConfigOf, controllerProgram } from '../simulation/clusters/servers.ts';
-import { MODEST_FILES } from '../simulation/clusters/specs.ts';
-import { Simulation, simulated } from '../simulation/mod.ts';
 import { BROKER_AT, brokerConfig, pullHeader, sendHeader } from '../test/fakes/broker-world.ts';
+import { brokerConfigOf, controllerProgram } from '../test/simulation/clusters/servers.ts';
+import { MODEST_FILES } from '../test/simulation/clusters/specs.ts';
+import { Simulation, simulated } from '../test/simulation/mod.ts';
 import { features, optionalFeatures } from './features.ts';
 import { type Broker, startBroker } from './main.ts';
 

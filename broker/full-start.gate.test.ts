@@ -1,13 +1,13 @@
 /** Brokers start on disks that take no further byte and no further file, and serve what they have. */
 import { expect, test } from 'vitest';
 import { decodeRecords } from '../protocol/mod.ts';
-import { STORE } from '../simulation/clusters/servers.ts';
-import { Cluster } from '../simulation/life/cluster.ts';
-import { DledgerCluster } from '../simulation/life/dledger-cluster.ts';
-import { type Fields, GroupClient } from '../simulation/life/group-client.ts';
-import type { Host } from '../simulation/mod.ts';
 import { pullHeader } from '../test/fakes/broker-world.ts';
 import { byLevel, firstSeed } from '../test/levels/level.ts';
+import { STORE } from '../test/simulation/clusters/servers.ts';
+import { Cluster } from '../test/simulation/life/cluster.ts';
+import { DledgerCluster } from '../test/simulation/life/dledger-cluster.ts';
+import { type Fields, GroupClient } from '../test/simulation/life/group-client.ts';
+import type { Host } from '../test/simulation/mod.ts';
 
 const SETTINGS = ['enableLmq=true', 'flushDiskType=SYNC_FLUSH', 'cleanFileForciblyEnable=false'];
 const CHECKPOINT_MS = 12_000;

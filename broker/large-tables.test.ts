@@ -1,12 +1,12 @@
 /** With many topics, groups and clients, routine work must not visit them all in one step. */
 import { expect, test, vi } from 'vitest';
-import { type MetricsRegistry, PageBuffer, writeMetrics } from '../metrics/mod.ts';
+import type { ServerConnection } from '../network/remoting/mod.ts';
 import { orderInfo, orderInfoTable } from '../protocol/bodies/mod.ts';
 import { popRetryTopic, popRetryTopicV1 } from '../protocol/mod.ts';
-import type { ServerConnection } from '../remoting/mod.ts';
+import { type MetricsRegistry, PageBuffer, writeMetrics } from '../runtime/metrics/mod.ts';
 import { endOfTurn, readText, sleep } from '../runtime/mod.ts';
-import { simulated } from '../simulation/mod.ts';
 import { brokerConfig, STORE } from '../test/fakes/broker-world.ts';
+import { simulated } from '../test/simulation/mod.ts';
 import type { Joining } from './clients/consumers.ts';
 import { openPop } from './consume/pop/feature.ts';
 import type { GroupQueue } from './consume/pop/state.ts';

@@ -1,8 +1,8 @@
 /** A broker at its limits of topics, groups and members. */
 import { expect, test } from 'vitest';
+import { RemotingClient } from '../network/remoting/mod.ts';
 import { heartbeatData, subscriptionGroupConfig } from '../protocol/bodies/mod.ts';
 import { brokerRequests } from '../protocol/mod.ts';
-import { RemotingClient } from '../remoting/mod.ts';
 import { type Disk, sleep } from '../runtime/mod.ts';
 import {
   BROKER_AT,

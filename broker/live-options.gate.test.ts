@@ -4,10 +4,9 @@
  */
 
 import { describe, expect, test } from 'vitest';
+import { dispatcher, RemotingServer, signing } from '../network/remoting/mod.ts';
 import { brokerRequests, nameServerRequests, PROPERTY, TIMER_TOPIC } from '../protocol/mod.ts';
-import { dispatcher, RemotingServer, signing } from '../remoting/mod.ts';
 import { type Runtime, sleep } from '../runtime/mod.ts';
-import { Simulation } from '../simulation/mod.ts';
 import type { StoreOptions } from '../store/mod.ts';
 import { WITH_USERS } from '../test/cluster/layout.ts';
 import { ADMIN } from '../test/cluster/spec.ts';
@@ -20,6 +19,7 @@ import { replicaExperiments } from '../test/live-options/replica-experiments.ts'
 import { sendingExperiments } from '../test/live-options/sending-experiments.ts';
 import { backupExperiments } from '../test/s3/backup-experiments.ts';
 import { MemoryBucket } from '../test/s3/memory-bucket.ts';
+import { Simulation } from '../test/simulation/mod.ts';
 import { type BrokerConfig, brokerSchema } from './config.ts';
 import { features } from './features.ts';
 import { startBroker } from './main.ts';

@@ -1,9 +1,9 @@
 /** A broker receives, stores and delivers messages. It is a kernel and the features of `features.ts`. */
 
-import { ownCredentialsOf } from '../access/mod.ts';
-import type { MetricsRegistry } from '../metrics/mod.ts';
+import { ownCredentialsOf } from '../network/access/mod.ts';
+import { secured } from '../network/remoting/mod.ts';
 import { loadNativeCrc32, METADATA_JOURNAL_TOPIC } from '../protocol/mod.ts';
-import { secured } from '../remoting/mod.ts';
+import type { MetricsRegistry } from '../runtime/metrics/mod.ts';
 import { type Address, formatAddress, type Runtime } from '../runtime/mod.ts';
 import { MessageStore, type StorePolicy } from '../store/mod.ts';
 import { type BrokerConfig, hasElections } from './config.ts';

@@ -3,10 +3,16 @@
  * Those of a feature stand in its folder.
  */
 
-import { accessMetrics } from '../access/mod.ts';
-import { counter, gauge, histogram, internalErrorMetrics, type Meter } from '../metrics/mod.ts';
-import { limitMetrics, refusalMetrics, requestMetrics } from '../remoting/mod.ts';
-import { SPANS_DOC } from '../telemetry/mod.ts';
+import { accessMetrics } from '../network/access/mod.ts';
+import { limitMetrics, refusalMetrics, requestMetrics } from '../network/remoting/mod.ts';
+import { SPANS_DOC } from '../network/telemetry/mod.ts';
+import {
+  counter,
+  gauge,
+  histogram,
+  internalErrorMetrics,
+  type Meter,
+} from '../runtime/metrics/mod.ts';
 import { popMetrics } from './consume/pop/metrics.ts';
 import { actingMetrics } from './features/acting-master/metrics.ts';
 import { backupMetrics } from './features/backup/metrics.ts';

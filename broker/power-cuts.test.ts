@@ -2,11 +2,11 @@
 
 import { expect, test } from 'vitest';
 import { formatProperties, SYS_FLAG } from '../protocol/mod.ts';
-import { SMALL_FILES } from '../simulation/clusters/servers.ts';
-import { SimulatedCluster } from '../simulation/clusters/simulated-cluster.ts';
-import { singleBroker } from '../simulation/clusters/specs.ts';
-import { GroupClient } from '../simulation/life/group-client.ts';
-import { heartbeatOf } from '../simulation/life/transactions.ts';
+import { SMALL_FILES } from '../test/simulation/clusters/servers.ts';
+import { SimulatedCluster } from '../test/simulation/clusters/simulated-cluster.ts';
+import { singleBroker } from '../test/simulation/clusters/specs.ts';
+import { GroupClient } from '../test/simulation/life/group-client.ts';
+import { heartbeatOf } from '../test/simulation/life/transactions.ts';
 
 /** Each seed decides in another way what a cut leaves of the data that is not synced. */
 const SEEDS = [1, 2, 3, 4, 5, 6];

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
+import { RemotingClient } from '../network/remoting/mod.ts';
 import { brokerRequests, type Command } from '../protocol/mod.ts';
-import { RemotingClient } from '../remoting/mod.ts';
 import { sleep } from '../runtime/mod.ts';
-import { type DiskFaults, Simulation } from '../simulation/mod.ts';
 import { BROKER_AT, brokerConfig, sendHeader } from '../test/fakes/broker-world.ts';
+import { type DiskFaults, Simulation } from '../test/simulation/mod.ts';
 import { startBroker } from './mod.ts';
 
 /**

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { homedir, hostname, networkInterfaces } from 'node:os';
 import { resolve } from 'node:path';
-import { CommandError } from '../command/mod.ts';
+import { CommandError } from '../runtime/command/mod.ts';
 import {
   type Host,
   type Loaded,
@@ -10,7 +10,7 @@ import {
   type Options,
   type Schema,
   type Sources,
-} from '../config/mod.ts';
+} from '../runtime/config/mod.ts';
 import { anyAddress, ownAddress } from './own-address.ts';
 
 export interface RoleSources extends Pick<Sources, 'inherited' | 'isFromScript' | 'isSkipped'> {

@@ -4,9 +4,9 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { CommandError } from '../command/mod.ts';
-import { parseProperties } from '../config/mod.ts';
 import type { Security, StateFolder } from '../local/mod.ts';
+import { CommandError } from '../runtime/command/mod.ts';
+import { parseProperties } from '../runtime/config/mod.ts';
 import { decodeFile, requireAsciiValues, requireTypedText, typedValueOf } from '../runtime/mod.ts';
 
 export function securityIn(file: string): Security {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { brokerSchema } from '../broker/mod.ts';
-import { loadConfig } from '../config/mod.ts';
 import { proxySchema } from '../proxy/mod.ts';
+import { loadConfig } from '../runtime/config/mod.ts';
 import { findAccessProblems } from './local-access.ts';
 
 const host = { name: 'h', address: '127.0.0.1', homeFolder: '/', environment: {} };

@@ -1,15 +1,15 @@
 /** Local mode: a broker and its proxy in one process, with one management port. */
 import { resolve } from 'node:path';
 import { type BrokerConfig, brokerSchema } from '../broker/mod.ts';
-import { CommandError } from '../command/mod.ts';
+import { type ProxyConfig, proxySchema, startProxy } from '../proxy/mod.ts';
+import { CommandError } from '../runtime/command/mod.ts';
 import {
   accessOptions,
   ConfigError,
   logNotes,
   tokenOptions,
   usesAddressServer,
-} from '../config/mod.ts';
-import { type ProxyConfig, proxySchema, startProxy } from '../proxy/mod.ts';
+} from '../runtime/config/mod.ts';
 import { formatAddress, type Runtime } from '../runtime/mod.ts';
 import { configuration, workingFolder } from './configuration.ts';
 import { findAccessProblems } from './local-access.ts';

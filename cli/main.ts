@@ -1,5 +1,5 @@
 /** `gantry` and `kubectl gantry`: runs one command and ends with its exit code. */
-import { calledAs, exitCodes, exitNameOf, explain, PLUGIN } from '../command/mod.ts';
+import { calledAs, exitCodes, exitNameOf, explain, PLUGIN } from '../runtime/command/mod.ts';
 import { showLines } from './output.ts';
 import { isScriptLine, type RoleLine, readRoleLine } from './role-line.ts';
 import { endOnSignals } from './starting-signals.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { replaceFile } from '../runtime/mod.ts';
-import { simulated } from '../simulation/mod.ts';
+import { simulated } from '../test/simulation/mod.ts';
 import { requireStoreOfSample, requireUsualFile } from './missed-files.ts';
 
 const [UNRELATED, DECIDED] = [new Set(['namesrvAddr']), new Set(['authenticationEnabled'])];

@@ -2,7 +2,7 @@
  * RocketMQ's scripts find their files by themselves. If Gantry misses such a file, it cannot know
  * whether the file asks for users. It then starts only if `authenticationEnabled` is given.
  */
-import { CommandError } from '../command/mod.ts';
+import { CommandError } from '../runtime/command/mod.ts';
 import type { Disk } from '../runtime/mod.ts';
 
 const FLAGS = { 'rmq-proxy.json': '-pc', 'broker.conf': '-bc (with mqbroker: -c)' };

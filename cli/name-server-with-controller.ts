@@ -2,10 +2,11 @@
  * `enableControllerInNamesrv`: a name server and a controller in one process, from one file and with
  * one management port. Each role reads its own keys, and skips the keys of the other role.
  */
-import type { Options, Schema } from '../config/mod.ts';
+
 import { controllerSchema, startController } from '../controller/mod.ts';
-import { MetricsRegistry, printPage } from '../metrics/mod.ts';
 import { nameServerSchema, startNameServer } from '../nameserver/mod.ts';
+import type { Options, Schema } from '../runtime/config/mod.ts';
+import { MetricsRegistry, printPage } from '../runtime/metrics/mod.ts';
 import { endOfTurn } from '../runtime/mod.ts';
 import { configuration } from './configuration.ts';
 import { type RoleArguments, type RoleDefinition, runRole } from './role.ts';

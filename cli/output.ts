@@ -1,5 +1,5 @@
 /** The output of commands: text for people, JSON for programs, progress for a waiting user. */
-import type { PodLogLine } from '../command/mod.ts';
+import type { PodLogLine } from '../runtime/command/mod.ts';
 import { showText } from '../runtime/mod.ts';
 
 export type OutputForm = 'table' | 'json';

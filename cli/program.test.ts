@@ -1,6 +1,6 @@
 import { type Command, CommanderError } from 'commander';
 import { expect, test } from 'vitest';
-import { exitCodes, exitNameOf, ownVersion } from '../command/mod.ts';
+import { exitCodes, exitNameOf, ownVersion } from '../runtime/command/mod.ts';
 import { adminCommands } from './admin/commands.ts';
 import { program } from './program.ts';
 

@@ -1,6 +1,6 @@
 /** The commands of `gantry`. The code of a command is loaded only when it runs. */
 import { Command, Option, type ParseOptionsResult } from 'commander';
-import { DEFAULT_NAME_SERVER, DEFAULT_STATE, ownVersion, PLUGIN } from '../command/mod.ts';
+import { DEFAULT_NAME_SERVER, DEFAULT_STATE, ownVersion, PLUGIN } from '../runtime/command/mod.ts';
 import { addAdmin } from './admin/admin-command.ts';
 import type { CommandTable } from './admin/command-table.ts';
 import { addBackups } from './backup-commands.ts';

@@ -1,6 +1,6 @@
 /** The options of a role for its `--help`. The table is loaded only for the help. */
 import type { Command } from 'commander';
-import { isDerived, type Option, type Options } from '../config/mod.ts';
+import { isDerived, type Option, type Options } from '../runtime/config/mod.ts';
 
 interface Keys {
   readonly options: Options;
@@ -9,7 +9,7 @@ interface Keys {
 const keys: Readonly<Record<string, () => Promise<Keys>>> = {
   nameserver: async () => (await import('../nameserver/mod.ts')).nameServerSchema,
   broker: async () => (await import('../broker/mod.ts')).brokerSchema,
-  container: async () => (await import('../container/mod.ts')).containerSchema,
+  container: async () => (await import('./container/server/mod.ts')).containerSchema,
   controller: async () => (await import('../controller/mod.ts')).controllerSchema,
   proxy: async () => (await import('../proxy/mod.ts')).proxySchema,
   dashboard: async () => (await import('../dashboard/mod.ts')).dashboardSchema,

@@ -5,14 +5,20 @@
  */
 
 import nodeModule from 'node:module';
-import { exitCodes, exitNameOf, explain } from '../command/mod.ts';
-import { type ConfigOf, logNotes, type Note, type Options, type Schema } from '../config/mod.ts';
+import { exitCodes, exitNameOf, explain } from '../runtime/command/mod.ts';
+import {
+  type ConfigOf,
+  logNotes,
+  type Note,
+  type Options,
+  type Schema,
+} from '../runtime/config/mod.ts';
 import {
   ManagementTls,
   type ManagementTlsSettings,
   type MetricsRegistry,
   serveManagement,
-} from '../metrics/mod.ts';
+} from '../runtime/metrics/mod.ts';
 import { type Address, formatAddress, type Runtime } from '../runtime/mod.ts';
 import { configuration, type RoleSources } from './configuration.ts';
 import { watchGarbage } from './garbage-watch.ts';

@@ -1,6 +1,6 @@
 /** The roles that a process can run. Each is loaded only when needed. */
 
-import { ownFile, ownVersion, PAGE_FOLDER } from '../command/mod.ts';
+import { ownFile, ownVersion, PAGE_FOLDER } from '../runtime/command/mod.ts';
 import type { Runtime } from '../runtime/mod.ts';
 import { configuration } from './configuration.ts';
 import { requireStoreOfSample, requireUsualFile } from './missed-files.ts';
@@ -97,7 +97,7 @@ async function runBroker(options: RoleArguments): Promise<void> {
 }
 
 async function runContainer(options: RoleArguments): Promise<void> {
-  const { containerSchema, startContainer } = await import('../container/mod.ts');
+  const { containerSchema, startContainer } = await import('./container/server/mod.ts');
   const { openThreadedBroker: openBroker } = await import('./container/threaded-broker.ts');
   const { loadNativeCrc32 } = await import('../protocol/mod.ts');
   // Load the library in the main thread, or it is unloaded when the last thread that uses it ends.

@@ -4,7 +4,7 @@
  * stay until its grace period ends. A starting role has nothing to finish, so the process exits at
  * once.
  */
-import { exitCodes } from '../command/mod.ts';
+import { exitCodes } from '../runtime/command/mod.ts';
 
 const signals = ['SIGTERM', 'SIGINT'] as const;
 

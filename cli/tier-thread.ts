@@ -2,7 +2,7 @@
 import { getPriority, setPriority } from 'node:os';
 import { parentPort, workerData } from 'node:worker_threads';
 import { runRead, runUpload } from '../broker/mod.ts';
-import { type Bucket, type BucketSettings, openBucket } from '../bucket/mod.ts';
+import { type Bucket, type BucketSettings, openBucket } from '../network/bucket/mod.ts';
 import { loadNativeCrc32 } from '../protocol/mod.ts';
 import { nodeRuntime } from '../runtime/node/mod.ts';
 import type { Order } from './tier-threads.ts';

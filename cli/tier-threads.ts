@@ -7,7 +7,7 @@
  */
 import type { Worker } from 'node:worker_threads';
 import type { ReadJob, TierThreads, UploadJob } from '../broker/mod.ts';
-import type { BucketSettings } from '../bucket/mod.ts';
+import type { BucketSettings } from '../network/bucket/mod.ts';
 import type { Clock, Timer } from '../runtime/mod.ts';
 
 /** In a build, this file is in `parts/`, and the thread's file is an entry (tools/build.ts). */

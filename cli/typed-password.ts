@@ -1,5 +1,5 @@
 /** A password from a file or from standard input. */
-import { CommandError } from '../command/mod.ts';
+import { CommandError } from '../runtime/command/mod.ts';
 import { requireTypedText, typedValueOf } from '../runtime/mod.ts';
 
 /** Refuses what a person cannot see in the file, and so would not type to sign in. */

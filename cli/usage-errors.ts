@@ -1,7 +1,7 @@
 /** Formats errors in a command line like all other errors, and points to the matching help. */
 import type { Command } from 'commander';
-import { calledAs } from '../command/mod.ts';
-import { findNearest, withoutPasswords } from '../config/mod.ts';
+import { calledAs } from '../runtime/command/mod.ts';
+import { findNearest, withoutPasswords } from '../runtime/config/mod.ts';
 
 export function explainUsageErrors(command: Command, words: readonly string[] = []): void {
   const typed = [calledAs(), ...words].join(' ');

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
+import { RemotingClient } from '../network/remoting/mod.ts';
 import { brokerRequests } from '../protocol/mod.ts';
-import { RemotingClient } from '../remoting/mod.ts';
 import { sleep } from '../runtime/mod.ts';
-import { SimulatedCluster } from '../simulation/clusters/simulated-cluster.ts';
-import { BROKER_A, NAME_SERVER, singleBrokers } from '../simulation/clusters/specs.ts';
+import { SimulatedCluster } from '../test/simulation/clusters/simulated-cluster.ts';
+import { BROKER_A, NAME_SERVER, singleBrokers } from '../test/simulation/clusters/specs.ts';
 import { Consumer } from './consumer/consumer.ts';
 import { Producer } from './producer/producer.ts';
 

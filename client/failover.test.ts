@@ -4,9 +4,9 @@ import { describe, expect, test } from 'vitest';
 import { topicRouteData } from '../protocol/bodies/mod.ts';
 import { PERMISSION } from '../protocol/mod.ts';
 import { type Clock, sleep } from '../runtime/mod.ts';
-import { type SimulatedServer } from '../simulation/clusters/simulated-server.ts';
-import { simulated } from '../simulation/mod.ts';
 import { type TopicT, withTopic } from '../test/fakes/client/topic-t.ts';
+import { type SimulatedServer } from '../test/simulation/clusters/simulated-server.ts';
+import { simulated } from '../test/simulation/mod.ts';
 import { Producer } from './producer/producer.ts';
 
 interface World extends TopicT {

@@ -1,9 +1,9 @@
 /** What the packages `gantry` and `gantry-client` export. `mod.ts` adds what only our tools use. */
 
+export type { ClientCredentials } from '../network/remoting/mod.ts';
+export { RemoteRefusal, type TlsOptions } from '../network/remoting/mod.ts';
 export type { Credentials } from '../protocol/mod.ts';
 export { Failure, type FailureName } from '../protocol/mod.ts';
-export type { ClientCredentials } from '../remoting/mod.ts';
-export { RemoteRefusal, type TlsOptions } from '../remoting/mod.ts';
 export { type Log, NetworkError, type Runtime } from '../runtime/mod.ts';
 export { Admin, type ByBroker, type GroupRequest, type TopicRequest } from './admin/admin.ts';
 export type {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { type Defect, findDefect } from '../simulation/cluster-life/planted-defects.ts';
 import { replace } from '../test/planted-defects.ts';
+import { type Defect, findDefect } from '../test/simulation/cluster-life/planted-defects.ts';
 import { Member } from './consumer/member.ts';
 import { Progress } from './consumer/progress.ts';
 import { BrokerPin } from './producer/broker-pin.ts';

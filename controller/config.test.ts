@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { loadConfig } from '../config/mod.ts';
+import { loadConfig } from '../runtime/config/mod.ts';
 import { controllerSchema, defaultStateFolder } from './config.ts';
 
 const FOLDER = '/data/DLedgerController';

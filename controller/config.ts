@@ -2,6 +2,8 @@
  * Every option of a controller, with RocketMQ's names, units and defaults, so that a `controller.conf`
  * works unchanged. Where a default differs, the option's `doc` says why.
  */
+
+import type { Member } from '../raft/mod.ts';
 import {
   accessOptions,
   type ConfigOf,
@@ -19,8 +21,7 @@ import {
   type Schema,
   text,
   tlsOptions,
-} from '../config/mod.ts';
-import type { Member } from '../raft/mod.ts';
+} from '../runtime/config/mod.ts';
 import { type Disk, parseAddress } from '../runtime/mod.ts';
 
 export const STATE_FILE = 'controller.state';

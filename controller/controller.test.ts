@@ -1,10 +1,10 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { RemotingClient } from '../network/remoting/mod.ts';
 import { brokerReplicas, electMasterAnswer, syncStateSet } from '../protocol/bodies/mod.ts';
 import { controllerRequests, type RequestHeader, responseCodes } from '../protocol/mod.ts';
 import { encodeMessage } from '../raft/mod.ts';
-import { RemotingClient } from '../remoting/mod.ts';
-import { controllerProgram } from '../simulation/clusters/servers.ts';
-import { type Host, Simulation } from '../simulation/mod.ts';
+import { controllerProgram } from '../test/simulation/clusters/servers.ts';
+import { type Host, Simulation } from '../test/simulation/mod.ts';
 import { LiveBrokers } from './live-brokers.ts';
 import type { Controller } from './main.ts';
 

@@ -1,10 +1,10 @@
 /** The requests that a controller serves. Only the leader answers requests about broker groups. */
-import { isChangeOfServer } from '../access/mod.ts';
-import { changeSettings, formatAnswer, printConfig } from '../config/mod.ts';
+import { isChangeOfServer } from '../network/access/mod.ts';
+import { type Handlers, NO_ANSWER, type Request } from '../network/remoting/mod.ts';
 import * as bodies from '../protocol/bodies/mod.ts';
 import { type controllerRequests, Failure, isOneway, responseCodes } from '../protocol/mod.ts';
 import { decodeMessage, RaftRefusal, requireMessage } from '../raft/mod.ts';
-import { type Handlers, NO_ANSWER, type Request } from '../remoting/mod.ts';
+import { changeSettings, formatAnswer, printConfig } from '../runtime/config/mod.ts';
 import { NO_GROUP, UNKNOWN_GROUP } from './broker-groups.ts';
 import type { BrokerGroup, Command } from './commands.ts';
 import { controllerSchema } from './config.ts';

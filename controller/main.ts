@@ -5,9 +5,7 @@
  * change roles.
  */
 
-import { configuredAccess, ownCredentialsOf, proxySendersOf } from '../access/mod.ts';
-import { MetricsRegistry, showInternalErrors } from '../metrics/mod.ts';
-import { controllerRequests } from '../protocol/mod.ts';
+import { configuredAccess, ownCredentialsOf, proxySendersOf } from '../network/access/mod.ts';
 import {
   dispatcher,
   observeLimits,
@@ -18,9 +16,11 @@ import {
   serverTlsOf,
   timeRequests,
   WaitingBodies,
-} from '../remoting/mod.ts';
+} from '../network/remoting/mod.ts';
+import { MetricExport, type Source } from '../network/telemetry/mod.ts';
+import { controllerRequests } from '../protocol/mod.ts';
+import { MetricsRegistry, showInternalErrors } from '../runtime/metrics/mod.ts';
 import { formatAddress, makeDurableFolder, parseAddress, type Runtime } from '../runtime/mod.ts';
-import { MetricExport, type Source } from '../telemetry/mod.ts';
 import { type ControllerConfig, defaultStateFolder, findOwnPeer } from './config.ts';
 import { Elections } from './elections.ts';
 import { controllerHandlers } from './handlers.ts';

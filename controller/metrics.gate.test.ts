@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { loadConfig } from '../config/mod.ts';
+import { loadConfig } from '../runtime/config/mod.ts';
 import { sleep } from '../runtime/mod.ts';
-import { simulated } from '../simulation/mod.ts';
 import { Group } from '../test/fakes/group-world.ts';
+import { simulated } from '../test/simulation/mod.ts';
 import { controllerSchema } from './config.ts';
 import { startController } from './main.ts';
 import { controllerMetrics } from './metrics.ts';

@@ -1,7 +1,7 @@
 /** The metrics of a controller. */
-import { accessMetrics } from '../access/mod.ts';
-import { counter, gauge, internalErrorMetrics, meter } from '../metrics/mod.ts';
-import { limitMetrics, refusalMetrics, requestMetrics } from '../remoting/mod.ts';
+import { accessMetrics } from '../network/access/mod.ts';
+import { limitMetrics, refusalMetrics, requestMetrics } from '../network/remoting/mod.ts';
+import { counter, gauge, internalErrorMetrics, meter } from '../runtime/metrics/mod.ts';
 import type { BrokerGroup } from './commands.ts';
 import type { Parts } from './handlers.ts';
 import { hasMaster } from './live-brokers.ts';

@@ -1,7 +1,8 @@
 /** The objects that the elections, the handlers and the metrics of a controller share. */
+
+import { INTERNAL_ERROR, PeerSender, RemotingClient, signing } from '../network/remoting/mod.ts';
 import { type Credentials, controllerRequests, Failure } from '../protocol/mod.ts';
 import { encodeMessage, RaftNode } from '../raft/mod.ts';
-import { INTERNAL_ERROR, PeerSender, RemotingClient, signing } from '../remoting/mod.ts';
 import type { Runtime } from '../runtime/mod.ts';
 import { BrokerGroups } from './broker-groups.ts';
 import type { Command } from './commands.ts';

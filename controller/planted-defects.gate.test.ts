@@ -1,8 +1,8 @@
 /** Each rule that controllers must keep is broken once. */
 import { expect, test } from 'vitest';
 import { Failure } from '../protocol/mod.ts';
-import { liveWholeLife } from '../simulation/life/life.ts';
 import { replace } from '../test/planted-defects.ts';
+import { liveWholeLife } from '../test/simulation/life/life.ts';
 import { BrokerGroups } from './broker-groups.ts';
 import type { BrokerGroup, Command } from './commands.ts';
 import { MasterElection } from './master-election.ts';

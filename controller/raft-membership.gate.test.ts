@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import { RemotingClient } from '../network/remoting/mod.ts';
 import { controllerRequests } from '../protocol/mod.ts';
 import type { Member } from '../raft/mod.ts';
-import { RemotingClient } from '../remoting/mod.ts';
-import { controllerProgram } from '../simulation/clusters/servers.ts';
-import { type Host, Simulation } from '../simulation/mod.ts';
+import { controllerProgram } from '../test/simulation/clusters/servers.ts';
+import { type Host, Simulation } from '../test/simulation/mod.ts';
 import type { Controller } from './main.ts';
 import { nextMembers } from './raft-membership.ts';
 

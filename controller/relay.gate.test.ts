@@ -1,15 +1,15 @@
 import { expect, test } from 'vitest';
+import { RemotingClient, signing } from '../network/remoting/mod.ts';
 import {
   type Credentials,
   controllerRequests,
   FOR_LEADER,
   responseCodes,
 } from '../protocol/mod.ts';
-import { RemotingClient, signing } from '../remoting/mod.ts';
-import { controllerProgram } from '../simulation/clusters/servers.ts';
-import { type Host, Simulation } from '../simulation/mod.ts';
 import { ADMIN, SERVERS } from '../test/cluster/spec.ts';
 import { ENFORCED_TLS, withClosedCluster } from '../test/fakes/closed-cluster.ts';
+import { controllerProgram } from '../test/simulation/clusters/servers.ts';
+import { type Host, Simulation } from '../test/simulation/mod.ts';
 
 const USER = `innerClientAuthenticationCredentials=${JSON.stringify(SERVERS)}`;
 

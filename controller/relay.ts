@@ -7,9 +7,10 @@
  *
  * The relay uses one connection to the leader, and one more for each connection that brings heartbeats.
  */
+
+import { NO_ANSWER, RemotingClient, type Request } from '../network/remoting/mod.ts';
 import { type Command, controllerRequests, FOR_LEADER } from '../protocol/mod.ts';
 import type { RaftNode } from '../raft/mod.ts';
-import { NO_ANSWER, RemotingClient, type Request } from '../remoting/mod.ts';
 import { NetworkError, type Runtime } from '../runtime/mod.ts';
 
 type Asked = Request<typeof controllerRequests, keyof typeof controllerRequests>;

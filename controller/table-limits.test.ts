@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { loadConfig } from '../config/mod.ts';
-import { RemotingClient } from '../remoting/mod.ts';
+import { RemotingClient } from '../network/remoting/mod.ts';
+import { loadConfig } from '../runtime/config/mod.ts';
 import { sleep } from '../runtime/mod.ts';
-import { simulated } from '../simulation/mod.ts';
+import { simulated } from '../test/simulation/mod.ts';
 import { BrokerGroups } from './broker-groups.ts';
 import { controllerSchema } from './config.ts';
 import { startController } from './main.ts';

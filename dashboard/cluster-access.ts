@@ -5,7 +5,7 @@
  */
 import { type Connection, connect, Surveyor } from '../admin/mod.ts';
 import type { Credentials } from '../client/mod.ts';
-import { secured } from '../remoting/mod.ts';
+import { secured } from '../network/remoting/mod.ts';
 import { formatAddress, type Runtime } from '../runtime/mod.ts';
 import { type DashboardConfig, tlsSettingsOf } from './config.ts';
 import { personFieldOf } from './login/broker-rules.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { loadConfig } from '../config/mod.ts';
+import { loadConfig } from '../runtime/config/mod.ts';
 import { dashboardSchema } from './config.ts';
 
 test('a secret in the place of its path is refused, and not shown', () => {

@@ -1,5 +1,5 @@
 /** Every option of the dashboard. */
-import { listOf, parseRange } from '../access/mod.ts';
+import { listOf, parseRange } from '../network/access/mod.ts';
 import {
   addresses,
   type ConfigOf,
@@ -11,7 +11,7 @@ import {
   type Schema,
   text,
   tlsOptions,
-} from '../config/mod.ts';
+} from '../runtime/config/mod.ts';
 import { isLoopback } from './loopback.ts';
 
 const file = { fallback: '', pattern: /^(?:\/.*)?$/, expected: 'an absolute path' };

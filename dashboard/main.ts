@@ -2,7 +2,7 @@
  * The composition root of the dashboard: a web page and an HTTP API over `admin/`. It stores nothing.
  */
 import type { Credentials } from '../client/mod.ts';
-import { MetricsRegistry, meter, parseLabels, showInternalErrors } from '../metrics/mod.ts';
+import { MetricsRegistry, meter, parseLabels, showInternalErrors } from '../runtime/metrics/mod.ts';
 import { type Address, formatAddress, type Runtime } from '../runtime/mod.ts';
 import { Jobs } from './actions/jobs.ts';
 import { allRoutes } from './all-routes.ts';

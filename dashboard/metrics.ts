@@ -1,5 +1,5 @@
 /** The metrics of the dashboard. */
-import { counter, internalErrorMetrics, type Meter } from '../metrics/mod.ts';
+import { counter, internalErrorMetrics, type Meter } from '../runtime/metrics/mod.ts';
 
 export const dashboardMetrics = {
   ...internalErrorMetrics,

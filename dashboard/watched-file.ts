@@ -2,7 +2,7 @@
  * The parsed contents of a file that may change, such as a mounted Secret. The file is read again on
  * use, at most every few seconds. If it has become invalid, the last valid contents are kept.
  */
-import { ConfigError } from '../config/mod.ts';
+import { ConfigError } from '../runtime/config/mod.ts';
 import {
   DiskError,
   decodeFile,

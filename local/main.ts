@@ -3,7 +3,7 @@
  * pods and takes requests on a socket. It exits when the cluster goes down. It also exits when the
  * folder is deleted, because no command could find the supervisor then.
  */
-import { exitCodes, ownVersion } from '../command/mod.ts';
+import { exitCodes, ownVersion } from '../runtime/command/mod.ts';
 import { nodeRuntime } from '../runtime/node/mod.ts';
 import { findProcess } from './process-identity.ts';
 import { StateFolder } from './state-folder.ts';

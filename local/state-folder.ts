@@ -14,7 +14,7 @@ import {
 } from 'node:fs';
 import { tmpdir, userInfo } from 'node:os';
 import { join, resolve } from 'node:path';
-import { CommandError, hint } from '../command/mod.ts';
+import { CommandError, hint } from '../runtime/command/mod.ts';
 import type { LocalProcess } from './pods/local-process.ts';
 import type { Networks } from './pods/networks.ts';
 import type { LocalSecrets } from './pods/secrets.ts';

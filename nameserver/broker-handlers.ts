@@ -1,7 +1,8 @@
 /** Handles requests of brokers: registration, heartbeats, unregistration. */
+
+import type { Handlers, Request } from '../network/remoting/mod.ts';
 import { dataVersion, isSameVersion, kvTable, topicRouteData } from '../protocol/bodies/mod.ts';
 import { Failure, type nameServerRequests } from '../protocol/mod.ts';
-import type { Handlers, Request } from '../remoting/mod.ts';
 import { ORDER_TOPIC_CONFIG } from './kv-config.ts';
 import type { NameServerParts } from './parts.ts';
 import { readRegistration } from './registration.ts';

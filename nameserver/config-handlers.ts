@@ -1,9 +1,9 @@
 /** Handles requests about the key-value table that tools use, and about the name server's settings. */
-import { isChangeOfServer } from '../access/mod.ts';
-import { changeSettings, formatAnswer, printConfig } from '../config/mod.ts';
+import { isChangeOfServer } from '../network/access/mod.ts';
+import { type Handlers, TurnQueue } from '../network/remoting/mod.ts';
 import { kvTable } from '../protocol/bodies/mod.ts';
 import { Failure, type nameServerRequests } from '../protocol/mod.ts';
-import { type Handlers, TurnQueue } from '../remoting/mod.ts';
+import { changeSettings, formatAnswer, printConfig } from '../runtime/config/mod.ts';
 import { nameServerSchema } from './config.ts';
 import type { NameServerParts } from './parts.ts';
 

@@ -14,7 +14,7 @@ import {
   type Schema,
   text,
   tlsOptions,
-} from '../config/mod.ts';
+} from '../runtime/config/mod.ts';
 import { externalAddresses } from './external-addresses.ts';
 
 const DAY_MS = 86_400_000;

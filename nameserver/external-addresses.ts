@@ -1,5 +1,5 @@
 /** The option that names the address of each broker group for outside clients. */
-import { type Option, text } from '../config/mod.ts';
+import { type Option, text } from '../runtime/config/mod.ts';
 import { formatAddress, parseAddress, splitAddresses } from '../runtime/mod.ts';
 
 /** host:port by broker name. */

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { loadConfig, parseProperties } from '../config/mod.ts';
+import { RemotingClient } from '../network/remoting/mod.ts';
 import { clusterInfo, registration, topicList, topicRouteData } from '../protocol/bodies/mod.ts';
 import { nameServerRequests as N, responseCodes } from '../protocol/mod.ts';
-import { RemotingClient } from '../remoting/mod.ts';
-import { simulated } from '../simulation/mod.ts';
+import { loadConfig, parseProperties } from '../runtime/config/mod.ts';
+import { simulated } from '../test/simulation/mod.ts';
 import { nameServerSchema } from './config.ts';
 import { startNameServer } from './main.ts';
 

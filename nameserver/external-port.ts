@@ -5,8 +5,8 @@
  * Invariant: no answer on this port contains the address of a broker of this site.
  */
 
+import type { ServerConnection } from '../network/remoting/mod.ts';
 import { nameServerRequests, rowsWith } from '../protocol/mod.ts';
-import type { ServerConnection } from '../remoting/mod.ts';
 import type { BrokerGroup } from './broker-group.ts';
 import type { ExternalAddresses } from './external-addresses.ts';
 import type { NameServerParts } from './parts.ts';

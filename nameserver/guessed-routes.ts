@@ -8,7 +8,7 @@
  * further move would cost failed lookups at dead name servers. Clients are identified by host. If the
  * host table is full, the connections of new hosts stay open.
  */
-import type { ServerConnection } from '../remoting/mod.ts';
+import type { ServerConnection } from '../network/remoting/mod.ts';
 import { type Timer } from '../runtime/mod.ts';
 import type { BrokerGroup } from './broker-group.ts';
 import type { NameServerParts } from './parts.ts';

@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { ConfigError } from '../config/mod.ts';
+import { ConfigError } from '../runtime/config/mod.ts';
 import { DiskError } from '../runtime/mod.ts';
-import { Simulation, simulated } from '../simulation/mod.ts';
+import { Simulation, simulated } from '../test/simulation/mod.ts';
 import { KvConfig } from './kv-config.ts';
 
 const PATH = '/home/namesrv/kvConfig.json';

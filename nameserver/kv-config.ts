@@ -4,8 +4,9 @@
  *
  * Invariant: a change is durable before it takes effect.
  */
-import { ConfigError } from '../config/mod.ts';
+
 import { Failure, type Json, parseLenient, printJson } from '../protocol/mod.ts';
+import { ConfigError } from '../runtime/config/mod.ts';
 import { type Disk, readText, replaceFile } from '../runtime/mod.ts';
 
 /** Key: an ordered topic; value: its brokers and their numbers of queues. */

@@ -2,7 +2,7 @@
  * Removes brokers that are gone: at once when their connection closes, or after their heartbeat
  * timeout if it stays open, as after a power failure.
  */
-import type { ServerConnection } from '../remoting/mod.ts';
+import type { ServerConnection } from '../network/remoting/mod.ts';
 import { formatAddress } from '../runtime/mod.ts';
 import type { NameServerParts } from './parts.ts';
 

@@ -2,9 +2,7 @@
  * A name server: brokers register with it, and clients ask it for routes. Several name servers run
  * side by side without knowing each other; each gets all its data from the brokers.
  */
-import { configuredAccess, ownCredentialsOf, proxySendersOf } from '../access/mod.ts';
-import { MetricsRegistry, showInternalErrors } from '../metrics/mod.ts';
-import { nameServerRequests } from '../protocol/mod.ts';
+import { configuredAccess, ownCredentialsOf, proxySendersOf } from '../network/access/mod.ts';
 import {
   dispatcher,
   observeLimits,
@@ -16,7 +14,9 @@ import {
   serverTlsOf,
   timeRequests,
   WaitingBodies,
-} from '../remoting/mod.ts';
+} from '../network/remoting/mod.ts';
+import { nameServerRequests } from '../protocol/mod.ts';
+import { MetricsRegistry, showInternalErrors } from '../runtime/metrics/mod.ts';
 import { type Address, formatAddress, type Runtime } from '../runtime/mod.ts';
 import { brokerHandlers } from './broker-handlers.ts';
 import type { NameServerConfig } from './config.ts';

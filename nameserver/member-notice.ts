@@ -1,6 +1,7 @@
 /** Notifies the brokers of a group that its lowest broker id has changed (oneway, best effort). */
+
+import type { RemotingClient } from '../network/remoting/mod.ts';
 import { brokerRequests } from '../protocol/mod.ts';
-import type { RemotingClient } from '../remoting/mod.ts';
 import { type MinIdChange, minId } from './routes.ts';
 
 const { NOTIFY_MIN_BROKER_ID_CHANGE } = brokerRequests;

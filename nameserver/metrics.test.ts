@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { showAccessMetrics } from '../access/mod.ts';
-import { MetricsRegistry, showInternalErrors } from '../metrics/mod.ts';
+import { showAccessMetrics } from '../network/access/mod.ts';
+import { observeLimits, timeRequests } from '../network/remoting/mod.ts';
 import { ONEWAY_FLAG } from '../protocol/mod.ts';
-import { observeLimits, timeRequests } from '../remoting/mod.ts';
+import { MetricsRegistry, showInternalErrors } from '../runtime/metrics/mod.ts';
 import { InternalErrors } from '../runtime/mod.ts';
 import { nameServerMeter, nameServerMetrics, observe } from './metrics.ts';
 import { Routes } from './routes.ts';

@@ -1,18 +1,18 @@
 /** The metrics of a name server. */
-import { accessMetrics } from '../access/mod.ts';
+import { accessMetrics } from '../network/access/mod.ts';
+import {
+  limitMetrics,
+  type RemotingServer,
+  refusalMetrics,
+  requestMetrics,
+} from '../network/remoting/mod.ts';
 import {
   counter,
   gauge,
   internalErrorMetrics,
   type MetricsRegistry,
   meter,
-} from '../metrics/mod.ts';
-import {
-  limitMetrics,
-  type RemotingServer,
-  refusalMetrics,
-  requestMetrics,
-} from '../remoting/mod.ts';
+} from '../runtime/metrics/mod.ts';
 import type { Routes } from './routes.ts';
 
 export const nameServerMetrics = {

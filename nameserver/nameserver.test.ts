@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { loadConfig } from '../config/mod.ts';
+import { RemotingClient } from '../network/remoting/mod.ts';
 import {
   brokerMemberGroupAnswer,
   clusterInfo,
@@ -11,10 +11,10 @@ import {
   topicRouteData,
 } from '../protocol/bodies/mod.ts';
 import { brokerRequests, nameServerRequests, responseCodes } from '../protocol/mod.ts';
-import { RemotingClient } from '../remoting/mod.ts';
+import { loadConfig } from '../runtime/config/mod.ts';
 import { formatAddress, type Runtime, sleep } from '../runtime/mod.ts';
-import { simulated } from '../simulation/mod.ts';
 import { oddRequests } from '../test/fakes/odd-requests.ts';
+import { simulated } from '../test/simulation/mod.ts';
 import { nameServerSchema } from './config.ts';
 import { type NameServer, startNameServer } from './main.ts';
 

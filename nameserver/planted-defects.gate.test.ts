@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { type Defect, findDefect } from '../simulation/cluster-life/planted-defects.ts';
 import { replace } from '../test/planted-defects.ts';
+import { type Defect, findDefect } from '../test/simulation/cluster-life/planted-defects.ts';
 import { Routes, type TopicQueues } from './routes.ts';
 
 const defects: Record<string, Defect> = {

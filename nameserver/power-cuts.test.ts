@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
+import { RemotingClient } from '../network/remoting/mod.ts';
 import { nameServerRequests } from '../protocol/mod.ts';
-import { RemotingClient } from '../remoting/mod.ts';
 import { type Runtime, sleep } from '../runtime/mod.ts';
-import { nameServerProgram } from '../simulation/clusters/servers.ts';
-import { forbidGlobals } from '../simulation/core/forbidden-globals.ts';
-import { Simulation } from '../simulation/mod.ts';
-import { replay, slices } from '../simulation/seeds.ts';
+import { nameServerProgram } from '../test/simulation/clusters/servers.ts';
+import { forbidGlobals } from '../test/simulation/core/forbidden-globals.ts';
+import { Simulation } from '../test/simulation/mod.ts';
+import { replay, slices } from '../test/simulation/seeds.ts';
 
 const ADDRESS = 'nameserver:9876';
 const NAMESPACE = 'settings';

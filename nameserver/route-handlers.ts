@@ -1,8 +1,13 @@
 /** Handles requests for routes, and requests of tools that change routes. */
 
+import {
+  type Handlers,
+  type Request,
+  type ServerConnection,
+  TurnQueue,
+} from '../network/remoting/mod.ts';
 import { STANDARD_JSON_VERSION, topicList, topicRouteData } from '../protocol/bodies/mod.ts';
 import { Failure, nameServerRequests } from '../protocol/mod.ts';
-import { type Handlers, type Request, type ServerConnection, TurnQueue } from '../remoting/mod.ts';
 import { take } from '../runtime/mod.ts';
 import { externalMembers, findExternalAddresses, type Members } from './external-port.ts';
 import { GuessedRoutes } from './guessed-routes.ts';

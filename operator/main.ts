@@ -9,7 +9,7 @@ import {
   ManagementTls,
   MetricsRegistry,
   serveManagement,
-} from '../metrics/mod.ts';
+} from '../runtime/metrics/mod.ts';
 import { type Address, formatAddress, type Runtime, uuid } from '../runtime/mod.ts';
 import { liveAccess } from './admin/mod.ts';
 import { clusterReconciler } from './cluster/reconciler.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { MetricsRegistry } from '../metrics/mod.ts';
+import { MetricsRegistry } from '../runtime/metrics/mod.ts';
 import { operatorMeter, operatorMetrics } from './metrics.ts';
 
 test('every row is shown, under its name', () => {

@@ -2,7 +2,7 @@
  * Metrics of the operator. Queues have the metric names of client-go, so that existing dashboards
  * work.
  */
-import { counter, gauge, histogram, type MetricsRegistry, meter } from '../metrics/mod.ts';
+import { counter, gauge, histogram, type MetricsRegistry, meter } from '../runtime/metrics/mod.ts';
 
 const SECONDS = [0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10, 60];
 

@@ -1,5 +1,12 @@
 /** Every option of `gantry operator`. */
-import { type ConfigOf, everyRole, flag, integer, type Schema, text } from '../config/mod.ts';
+import {
+  type ConfigOf,
+  everyRole,
+  flag,
+  integer,
+  type Schema,
+  text,
+} from '../runtime/config/mod.ts';
 import { WINDOW_PATTERN } from './cluster/upgrades/upgrade-window.ts';
 import { findLabelSelector } from './kube/objects/label-selector.ts';
 import { LOCAL_RUNBOOK_URL } from './monitoring/rule.ts';

@@ -11,8 +11,13 @@ import {
   RemotingGuard,
   type Tokens,
   topicNeed,
-} from '../access/mod.ts';
-import { type Call, GRPC_STATUS } from '../grpc/mod.ts';
+} from '../network/access/mod.ts';
+import { type Call, GRPC_STATUS } from '../network/grpc/mod.ts';
+import {
+  bufferBytesMaxOf,
+  type NoteRefusal,
+  type ServerConnection,
+} from '../network/remoting/mod.ts';
 import type { StoredUser } from '../protocol/bodies/mod.ts';
 import {
   ACCESS_KEY,
@@ -26,7 +31,6 @@ import {
   nameServerRequests,
   SECURITY_TOKEN,
 } from '../protocol/mod.ts';
-import { bufferBytesMaxOf, type NoteRefusal, type ServerConnection } from '../remoting/mod.ts';
 import { type Address, type Clock, type FairShares, type Runtime } from '../runtime/mod.ts';
 import { type CallName, calls, type Request } from './api/calls.ts';
 import { type CodeName, ignoreFailure, StatusError } from './api/status.ts';

@@ -1,5 +1,5 @@
 /** Records each finished call in the metrics, and logs the calls that `accessLog` selects. */
-import type { CounterSeries, HistogramSeries } from '../metrics/mod.ts';
+import type { CounterSeries, HistogramSeries } from '../runtime/metrics/mod.ts';
 import { type Address, formatAddress, type Runtime } from '../runtime/mod.ts';
 import type { ProxyConfig } from './config.ts';
 import type { ProxyMeter } from './metrics.ts';

@@ -1,4 +1,6 @@
 /** Every option of a proxy, with RocketMQ's names and units, so that an `rmq-proxy.json` works. */
+
+import { LITE_TOPIC_BYTES_MAX } from '../protocol/mod.ts';
 import {
   accessOptions,
   addresses,
@@ -25,8 +27,7 @@ import {
   tlsOptions,
   tokenOptions,
   tracingOptions,
-} from '../config/mod.ts';
-import { LITE_TOPIC_BYTES_MAX } from '../protocol/mod.ts';
+} from '../runtime/config/mod.ts';
 
 const MIB = 1024 * 1024;
 const HOUR_MS = 3_600_000;

@@ -1,9 +1,9 @@
 /** A proxy whose clients are too many, or do not read. */
 import { expect, test } from 'vitest';
+import { SharedLimits } from '../network/remoting/mod.ts';
 import { brokerRequests } from '../protocol/mod.ts';
-import { SharedLimits } from '../remoting/mod.ts';
 import { type Clock, InternalErrors, sleep } from '../runtime/mod.ts';
-import { simulated } from '../simulation/mod.ts';
+import { simulated } from '../test/simulation/mod.ts';
 import { CallLimit } from './api/call-limit.ts';
 import { Clients } from './clients/clients.ts';
 import { LargeTopics } from './cluster/large-topics.ts';

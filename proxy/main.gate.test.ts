@@ -8,7 +8,7 @@ import {
   send,
   TOPIC,
   withProxiedCluster,
-} from '../simulation/clusters/proxied-cluster.ts';
+} from '../test/simulation/clusters/proxied-cluster.ts';
 import { type CallName, calls } from './api/calls.ts';
 import { RESOLUTION } from './api/messages.ts';
 import type { MessageCodec } from './api/protobuf.ts';

@@ -3,9 +3,13 @@
  * nothing. This is the composition root.
  */
 
-import { ownCredentialsOf, proxySendersOf, showAccessMetrics, Tokens } from '../access/mod.ts';
-import { GrpcServer } from '../grpc/mod.ts';
-import { MetricsRegistry, meter, parseLabels, showInternalErrors } from '../metrics/mod.ts';
+import {
+  ownCredentialsOf,
+  proxySendersOf,
+  showAccessMetrics,
+  Tokens,
+} from '../network/access/mod.ts';
+import { GrpcServer } from '../network/grpc/mod.ts';
 import {
   askAddressServer,
   bufferBytesMaxOf,
@@ -20,7 +24,9 @@ import {
   secured,
   serverTlsOf,
   tlsConnectionsMaxOf,
-} from '../remoting/mod.ts';
+} from '../network/remoting/mod.ts';
+import { MetricExport, type Source, SpanExport } from '../network/telemetry/mod.ts';
+import { MetricsRegistry, meter, parseLabels, showInternalErrors } from '../runtime/metrics/mod.ts';
 import {
   type Address,
   DueSteps,
@@ -29,7 +35,6 @@ import {
   type Runtime,
   sleep,
 } from '../runtime/mod.ts';
-import { MetricExport, type Source, SpanExport } from '../telemetry/mod.ts';
 import { ACCESS_METADATA_NAMES, ProxyAccess } from './access.ts';
 import { CallLimit } from './api/call-limit.ts';
 import { calls } from './api/calls.ts';

@@ -1,9 +1,15 @@
 /** The metrics of a proxy. RocketMQ's proxy has only the first metric. */
 
-import { accessMetrics } from '../access/mod.ts';
-import { counter, gauge, histogram, internalErrorMetrics, type Meter } from '../metrics/mod.ts';
-import { limitMetrics, refusalMetrics } from '../remoting/mod.ts';
-import { SPANS_DOC } from '../telemetry/mod.ts';
+import { accessMetrics } from '../network/access/mod.ts';
+import { limitMetrics, refusalMetrics } from '../network/remoting/mod.ts';
+import { SPANS_DOC } from '../network/telemetry/mod.ts';
+import {
+  counter,
+  gauge,
+  histogram,
+  internalErrorMetrics,
+  type Meter,
+} from '../runtime/metrics/mod.ts';
 
 const clientLabels = ['protocol', 'type', 'language', 'version'] as const;
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { type Defect, findDefect } from '../simulation/cluster-life/planted-defects.ts';
 import { replace } from '../test/planted-defects.ts';
+import { type Defect, findDefect } from '../test/simulation/cluster-life/planted-defects.ts';
 import { OK } from './api/status.ts';
 import { Outages } from './cluster/outages.ts';
 import { Topic } from './cluster/topic.ts';

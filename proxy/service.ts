@@ -2,7 +2,7 @@
  * The steps that all gRPC calls share: decode the request, run its handler, answer, record the
  * call.
  */
-import { type Call, GRPC_STATUS, type Method } from '../grpc/mod.ts';
+import { type Call, GRPC_STATUS, type Method } from '../network/grpc/mod.ts';
 import { MalformedFrame, WireWriter } from '../protocol/mod.ts';
 import { type Clock, type InternalErrors, OVERLOAD_REASON, type Runtime } from '../runtime/mod.ts';
 import type { ProxyAccess } from './access.ts';

@@ -1,7 +1,7 @@
 /** Nodes on simulated hosts, with their disks and a network that a test may cut. */
 import { expect, test } from 'vitest';
 import { makeDurableFolder, type Runtime } from '../runtime/mod.ts';
-import { type Host, Simulation } from '../simulation/mod.ts';
+import { type Host, Simulation } from '../test/simulation/mod.ts';
 import type { Message } from './message.ts';
 import { RaftNode, RaftRefusal } from './node.ts';
 

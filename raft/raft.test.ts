@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { Prng } from '../simulation/core/prng.ts';
-import { replay, slices } from '../simulation/seeds.ts';
 import { type Defect, RaftGroup } from '../test/fakes/raft-group.ts';
 import { firstSeed, isSearch } from '../test/levels/level.ts';
+import { Prng } from '../test/simulation/core/prng.ts';
+import { replay, slices } from '../test/simulation/seeds.ts';
 
 const STEPS = 1500;
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { type Runtime, readBytes, replaceFile } from '../runtime/mod.ts';
-import { simulated } from '../simulation/mod.ts';
+import { simulated } from '../test/simulation/mod.ts';
 import type { Entry } from './message.ts';
 import { RaftStorage } from './storage.ts';
 

@@ -1,6 +1,6 @@
 import http2 from 'node:http2';
 import { expect, test } from 'vitest';
-import { simulated } from '../simulation/mod.ts';
+import { simulated } from '../test/simulation/mod.ts';
 import { ConnectionDuplex } from './connection-duplex.ts';
 import type { ConnectionEvents } from './network.ts';
 import { nodeRuntime } from './node/mod.ts';

@@ -1,4 +1,4 @@
-/** Connections and slices, against a real server. `bucket/s3-bucket.test.ts` has the answers of S3. */
+/** Connections and slices, against a real server. `network/bucket/s3-bucket.test.ts` has the answers of S3. */
 import { once } from 'node:events';
 import { createServer as createPlainServer, type RequestListener } from 'node:http';
 import { createServer } from 'node:https';

@@ -13,12 +13,12 @@ import {
   WHOLE_BATCH,
 } from '../protocol/mod.ts';
 import { assert, makeDurableFolder, type Runtime, replaceFile, sleep } from '../runtime/mod.ts';
-import { forbidGlobals } from '../simulation/core/forbidden-globals.ts';
-import { isExpected } from '../simulation/faults/expected-exits.ts';
-import { injectFaults } from '../simulation/faults/fault-injector.ts';
-import type { Trouble } from '../simulation/faults/faults.ts';
-import { Prng, Simulation } from '../simulation/mod.ts';
-import { replay, seeds, slices } from '../simulation/seeds.ts';
+import { forbidGlobals } from '../test/simulation/core/forbidden-globals.ts';
+import { isExpected } from '../test/simulation/faults/expected-exits.ts';
+import { injectFaults } from '../test/simulation/faults/fault-injector.ts';
+import type { Trouble } from '../test/simulation/faults/faults.ts';
+import { Prng, Simulation } from '../test/simulation/mod.ts';
+import { replay, seeds, slices } from '../test/simulation/seeds.ts';
 import {
   Append,
   Appended,

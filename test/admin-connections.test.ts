@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import * as admin from '../admin/mod.ts';
+import { dispatcher, RemotingServer } from '../network/remoting/mod.ts';
 import { brokerRequests } from '../protocol/mod.ts';
-import { dispatcher, RemotingServer } from '../remoting/mod.ts';
-import { NAME_SERVER } from '../simulation/clusters/specs.ts';
-import { simulated } from '../simulation/mod.ts';
+import { NAME_SERVER } from './simulation/clusters/specs.ts';
+import { simulated } from './simulation/mod.ts';
 
 test('600 brokers that are asked again and again are connected once', () =>
   simulated(1, async (runtime) => {

@@ -20,7 +20,7 @@ test.each([
     // Beside message bodies: a file of the operator, gRPC requests, and registrations of brokers.
     [
       'dashboard/state/managed.ts',
-      'grpc/gzip.ts',
+      'network/grpc/gzip.ts',
       'protocol/bodies/registration.ts',
       'protocol/messages/compression.ts',
     ],
@@ -141,7 +141,7 @@ describe('the check finds', () => {
     [
       'tests in what is shipped',
       'store/a.ts',
-      "import { a } from '../simulation/mod.ts';",
+      "import { a } from './simulation/mod.ts';",
       'store/a.ts imports simulation/, which is not below store/',
     ],
     [
@@ -176,9 +176,9 @@ describe('the check finds', () => {
     ],
     [
       'an import upwards inside the simulator',
-      'simulation/disk/a.ts',
+      'test/simulation/disk/a.ts',
       "import { a } from '../host.ts';",
-      'simulation/disk/a.ts imports simulation/host.ts, which is not below simulation/disk',
+      'test/simulation/disk/a.ts imports test/simulation/host.ts, which is not below test/simulation/disk',
     ],
     [
       'fixtures in what is shipped',
@@ -253,7 +253,7 @@ describe('the check lets through', () => {
     ['the machine in a machine room', 'runtime/node/a.ts', "import net from 'node:net';"],
     ['TLS in its files', 'remoting/tls-a.ts', "import { connect } from 'node:tls';"],
     ['pure parts of Node', 'store/a.ts', "import { deflateSync } from 'node:zlib';"],
-    ['the simulator in a test', 'store/a.test.ts', "import { a } from '../simulation/mod.ts';"],
+    ['the simulator in a test', 'store/a.test.ts', "import { a } from './simulation/mod.ts';"],
     ['the machine in a test', 'store/a.test.ts', "import { mkdtempSync } from 'node:fs';"],
     [
       'words that are no import',

@@ -11,10 +11,10 @@ import {
   responseCodes,
   roleCredentials,
 } from '../protocol/mod.ts';
-import { NAME_SERVER } from '../simulation/clusters/specs.ts';
 import { ADMIN, SERVERS } from './cluster/spec.ts';
 import type { ClosedCluster } from './fakes/closed-cluster.ts';
 import { REPLICA_HANDSHAKE, withClosedCluster } from './fakes/closed-cluster.ts';
+import { NAME_SERVER } from './simulation/clusters/specs.ts';
 
 const { NO_PERMISSION, SUCCESS } = responseCodes;
 const OPEN = ['authenticationEnabled=false', 'authorizationEnabled=false'];

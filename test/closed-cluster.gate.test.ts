@@ -13,9 +13,6 @@ import {
   SERVER_ROLES,
   signed,
 } from '../protocol/mod.ts';
-import { ack, codeOf, message, receive, send } from '../simulation/clusters/proxied-cluster.ts';
-import { STORE } from '../simulation/clusters/servers.ts';
-import { NAME_SERVER } from '../simulation/clusters/specs.ts';
 import { ADMIN, SERVERS } from './cluster/spec.ts';
 import {
   ENCRYPTED_PASSWORD,
@@ -23,6 +20,9 @@ import {
   REPLICA_HANDSHAKE,
   withClosedCluster,
 } from './fakes/closed-cluster.ts';
+import { ack, codeOf, message, receive, send } from './simulation/clusters/proxied-cluster.ts';
+import { STORE } from './simulation/clusters/servers.ts';
+import { NAME_SERVER } from './simulation/clusters/specs.ts';
 
 const { SUCCESS, NO_PERMISSION } = responseCodes;
 const { AUTH_GET_USER, AUTH_LIST_USER, CONSUMER_SEND_MSG_BACK, VIEW_MESSAGE_BY_ID } =

@@ -2,9 +2,9 @@
 
 import { expect, test } from 'vitest';
 import { brokerRequests, responseCodes } from '../protocol/mod.ts';
-import { codeOf, message, receive, send } from '../simulation/clusters/proxied-cluster.ts';
 import { ADMIN } from './cluster/spec.ts';
 import { withClosedCluster } from './fakes/closed-cluster.ts';
+import { codeOf, message, receive, send } from './simulation/clusters/proxied-cluster.ts';
 import { COMPACTING } from './stores/compacted-world.ts';
 
 test('only a reader of the topic gets a kept message again, also from the next master', () =>

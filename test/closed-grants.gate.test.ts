@@ -4,13 +4,13 @@ import { expect, test } from 'vitest';
 import { describeGroup } from '../cli/admin/groups.ts';
 import { listMessages } from '../cli/admin/messages/list.ts';
 import { type Credentials, nameServerRequests, responseCodes } from '../protocol/mod.ts';
-import { codeOf } from '../simulation/clusters/proxied-cluster.ts';
-import { NAME_SERVER } from '../simulation/clusters/specs.ts';
-import { pullOf, requestOf } from '../simulation/life/group-client.ts';
 import { ADMIN } from './cluster/spec.ts';
 import { type ClosedCluster, withClosedCluster } from './fakes/closed-cluster.ts';
 import { FakeInvocation } from './fakes/invocation.ts';
 import { createGroup, deleteTopic, resetGroup, runCommand } from './fakes/operation-commands.ts';
+import { codeOf } from './simulation/clusters/proxied-cluster.ts';
+import { NAME_SERVER } from './simulation/clusters/specs.ts';
+import { pullOf, requestOf } from './simulation/life/group-client.ts';
 
 const GRANT = { tenant: 'bank', topic: 'shop-orders' };
 const READS = ['PULL_MESSAGE', 'PULL_MESSAGE', 'ReceiveMessage'];

@@ -2,14 +2,14 @@
 
 import { expect, test } from 'vitest';
 import { doctor } from '../cli/admin/doctor.ts';
-import { NAME_SERVER, singleBroker } from '../simulation/clusters/specs.ts';
-import { requestOf } from '../simulation/life/group-client.ts';
-import type { Host } from '../simulation/mod.ts';
 import { ADMIN } from './cluster/spec.ts';
 import type { ClosedCluster } from './fakes/closed-cluster.ts';
 import { withClosedCluster } from './fakes/closed-cluster.ts';
 import { FakeInvocation } from './fakes/invocation.ts';
 import { metricsPageOf } from './fakes/metrics-page.ts';
+import { NAME_SERVER, singleBroker } from './simulation/clusters/specs.ts';
+import { requestOf } from './simulation/life/group-client.ts';
+import type { Host } from './simulation/mod.ts';
 import { ENCRYPTING, idOf, KEY_PATH, keyLine } from './stores/keys.ts';
 
 const [ONE, TWO] = [keyLine(1), keyLine(2)];

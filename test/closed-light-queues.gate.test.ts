@@ -2,10 +2,10 @@
 
 import { expect, test } from 'vitest';
 import { brokerRequests, PROPERTY, responseCodes } from '../protocol/mod.ts';
-import { codeOf, message, receive, send } from '../simulation/clusters/proxied-cluster.ts';
-import { LiteClient, type LiteMessage } from '../simulation/mod.ts';
 import { ADMIN } from './cluster/spec.ts';
 import { withClosedCluster } from './fakes/closed-cluster.ts';
+import { codeOf, message, receive, send } from './simulation/clusters/proxied-cluster.ts';
+import { LiteClient, type LiteMessage } from './simulation/mod.ts';
 
 const { NO_PERMISSION, SUCCESS } = responseCodes;
 const [PARTIAL_ADD, LITE_SIMPLE_CONSUMER] = [0, 6];

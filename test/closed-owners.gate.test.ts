@@ -2,6 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { Admin } from '../client/mod.ts';
+import { RemotingClient } from '../network/remoting/mod.ts';
 import {
   ANSWER_FLAG,
   brokerRequests,
@@ -13,11 +14,10 @@ import {
   parseOffsetMessageId,
   responseCodes,
 } from '../protocol/mod.ts';
-import { RemotingClient } from '../remoting/mod.ts';
-import { NAME_SERVER } from '../simulation/clusters/specs.ts';
 import { ADMIN } from './cluster/spec.ts';
 import type { ClosedCluster } from './fakes/closed-cluster.ts';
 import { withClosedCluster } from './fakes/closed-cluster.ts';
+import { NAME_SERVER } from './simulation/clusters/specs.ts';
 
 const { SUCCESS, NO_PERMISSION } = responseCodes;
 const { END_TRANSACTION, HEART_BEAT, SEND_MESSAGE_V2, SEND_REPLY_MESSAGE_V2 } = brokerRequests;

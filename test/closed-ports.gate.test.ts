@@ -4,6 +4,7 @@
  */
 
 import { describe, expect, test } from 'vitest';
+import { type Outgoing, RemotingClient, signing } from '../network/remoting/mod.ts';
 import {
   brokerRequests,
   type Credentials,
@@ -16,13 +17,12 @@ import {
   roleCredentials,
 } from '../protocol/mod.ts';
 import { type CallName, calls, type OperationName, operations } from '../proxy/mod.ts';
-import { type Outgoing, RemotingClient, signing } from '../remoting/mod.ts';
-import { codeOf } from '../simulation/clusters/proxied-cluster.ts';
-import { NAME_SERVER } from '../simulation/clusters/specs.ts';
 import { ADMIN, SERVERS } from './cluster/spec.ts';
 import { pullHeader } from './fakes/broker-world.ts';
 import type { ClosedCluster } from './fakes/closed-cluster.ts';
 import { ENFORCED_TLS, REPLICA_HANDSHAKE, withClosedCluster } from './fakes/closed-cluster.ts';
+import { codeOf } from './simulation/clusters/proxied-cluster.ts';
+import { NAME_SERVER } from './simulation/clusters/specs.ts';
 
 const ORDERS = { name: 'orders' };
 const BILLING = { name: 'billing' };
@@ -349,7 +349,7 @@ test('the table has every port that a server listens on', () =>
     );
     expect(new Set(table.map((line) => /\d+/.exec(line)?.[0]))).toEqual(listening);
     const head = [
-      '<!-- Made by closed-ports.gate.test.ts. The management port has no requests: see metrics/management-tls.test.ts. -->',
+      '<!-- Made by closed-ports.gate.test.ts. The management port has no requests: see runtime/metrics/management-tls.test.ts. -->',
       '',
       '| port | request | needs | no signature | wrong signature | without permission | with permission |',
       '|---|---|---|---|---|---|---|',

@@ -1,9 +1,9 @@
 /** The gRPC calls for pulling and offsets under access rules. */
 
 import { expect, test } from 'vitest';
-import { codeOf, pull } from '../simulation/clusters/proxied-cluster.ts';
 import { ADMIN } from './cluster/spec.ts';
 import { withClosedCluster } from './fakes/closed-cluster.ts';
+import { codeOf, pull } from './simulation/clusters/proxied-cluster.ts';
 
 const [BEGINNING, END, TIMESTAMP] = [0, 1, 2];
 

@@ -2,6 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { Admin } from '../client/mod.ts';
+import { RemotingClient } from '../network/remoting/mod.ts';
 import {
   type Command,
   type Credentials,
@@ -10,7 +11,9 @@ import {
   parseOffsetMessageId,
   responseCodes,
 } from '../protocol/mod.ts';
-import { RemotingClient } from '../remoting/mod.ts';
+import { ADMIN, SERVERS } from './cluster/spec.ts';
+import type { ClosedCluster } from './fakes/closed-cluster.ts';
+import { withClosedCluster } from './fakes/closed-cluster.ts';
 import {
   codeOf,
   GROUP,
@@ -18,12 +21,9 @@ import {
   receive,
   send,
   TOPIC,
-} from '../simulation/clusters/proxied-cluster.ts';
-import { NAME_SERVER } from '../simulation/clusters/specs.ts';
-import { requestOf, topicOf } from '../simulation/life/group-client.ts';
-import { ADMIN, SERVERS } from './cluster/spec.ts';
-import type { ClosedCluster } from './fakes/closed-cluster.ts';
-import { withClosedCluster } from './fakes/closed-cluster.ts';
+} from './simulation/clusters/proxied-cluster.ts';
+import { NAME_SERVER } from './simulation/clusters/specs.ts';
+import { requestOf, topicOf } from './simulation/life/group-client.ts';
 
 const { SUCCESS, NO_PERMISSION } = responseCodes;
 const QUICK_CHECKS = ['transactionCheckInterval=1000', 'transactionTimeOut=1000'];

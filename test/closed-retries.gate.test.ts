@@ -10,11 +10,11 @@ import {
   parseProperties,
   responseCodes,
 } from '../protocol/mod.ts';
-import { NAME_SERVER } from '../simulation/clusters/specs.ts';
 import { ADMIN } from './cluster/spec.ts';
 import type { ClosedCluster } from './fakes/closed-cluster.ts';
 import { withClosedCluster } from './fakes/closed-cluster.ts';
 import { byLevel } from './levels/level.ts';
+import { NAME_SERVER } from './simulation/clusters/specs.ts';
 import type { Decisions } from './teams/places.ts';
 import { Application } from './teams/team.ts';
 

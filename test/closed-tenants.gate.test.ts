@@ -1,10 +1,10 @@
 /** Tenants and their administrators. `closed-teams.gate.test.ts` tries the requests of applications. */
 
 import { expect, test } from 'vitest';
-import { formatPerson } from '../access/mod.ts';
 import type { Consent } from '../cli/admin/command-table.ts';
 import * as users from '../cli/admin/users/users.ts';
 import { showOwnLimits } from '../cli/admin/users/users.ts';
+import { formatPerson } from '../network/access/mod.ts';
 import {
   brokerRequests,
   CLIENT_USER,
@@ -12,8 +12,6 @@ import {
   type RequestRow,
   responseCodes,
 } from '../protocol/mod.ts';
-import { NAME_SERVER } from '../simulation/clusters/specs.ts';
-import { pullOf, requestOf } from '../simulation/life/group-client.ts';
 import { ADMIN, SERVERS } from './cluster/spec.ts';
 import { type ClosedCluster, withClosedCluster } from './fakes/closed-cluster.ts';
 import { FakeInvocation } from './fakes/invocation.ts';
@@ -25,6 +23,8 @@ import {
   resetGroup,
   runCommand,
 } from './fakes/operation-commands.ts';
+import { NAME_SERVER } from './simulation/clusters/specs.ts';
+import { pullOf, requestOf } from './simulation/life/group-client.ts';
 
 const { SUCCESS } = responseCodes;
 const agree = () => Promise.resolve();

@@ -2,7 +2,6 @@
 
 import { expect, test } from 'vitest';
 import { brokerSchema } from '../broker/mod.ts';
-import { loadConfig } from '../config/mod.ts';
 import {
   ANY_EPOCH,
   brokerRequests,
@@ -11,6 +10,7 @@ import {
   type RequestRow,
   responseCodes,
 } from '../protocol/mod.ts';
+import { loadConfig } from '../runtime/config/mod.ts';
 import { ADMIN, SERVERS } from './cluster/spec.ts';
 import {
   ENCRYPTED_PASSWORD,

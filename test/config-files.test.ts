@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { brokerSchema } from '../broker/mod.ts';
-import { loadConfig } from '../config/mod.ts';
 import { nameServerSchema } from '../nameserver/mod.ts';
+import { loadConfig } from '../runtime/config/mod.ts';
 import { expected } from './config-files/expected.ts';
 
 const folder = new URL('config-files/', import.meta.url);

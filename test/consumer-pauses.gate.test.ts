@@ -2,16 +2,16 @@
 import { expect, test } from 'vitest';
 import type { Broker } from '../broker/mod.ts';
 import { Admin, PopConsumer } from '../client/mod.ts';
+import { RemotingClient, signing } from '../network/remoting/mod.ts';
 import { brokerRequests } from '../protocol/mod.ts';
-import { RemotingClient, signing } from '../remoting/mod.ts';
-import { ApiClient, signInHeaders } from '../simulation/clients/api-client.ts';
-import { type ConsumerKind, defaultConsumers } from '../simulation/clients/default-consumers.ts';
-import { SimulatedCluster } from '../simulation/clusters/simulated-cluster.ts';
-import type { SimulatedServer } from '../simulation/clusters/simulated-server.ts';
 import { addressesOf } from './cluster/running-cluster.ts';
 import { ADMIN, type ClusterSpec, type GroupSpec } from './cluster/spec.ts';
 import { sendHeader } from './fakes/broker-world.ts';
 import { metricsPageOf } from './fakes/metrics-page.ts';
+import { ApiClient, signInHeaders } from './simulation/clients/api-client.ts';
+import { type ConsumerKind, defaultConsumers } from './simulation/clients/default-consumers.ts';
+import { SimulatedCluster } from './simulation/clusters/simulated-cluster.ts';
+import type { SimulatedServer } from './simulation/clusters/simulated-server.ts';
 
 const TOPIC = 'orders';
 const SEND_MS = 250;

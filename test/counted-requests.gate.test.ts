@@ -5,11 +5,11 @@ import type { Broker } from '../broker/mod.ts';
 import { Consumer } from '../client/mod.ts';
 import type { Quota } from '../protocol/bodies/mod.ts';
 import { brokerRequests, responseCodes } from '../protocol/mod.ts';
-import { NAME_SERVER } from '../simulation/clusters/specs.ts';
 import { ADMIN } from './cluster/spec.ts';
 import type { ClosedCluster } from './fakes/closed-cluster.ts';
 import { withClosedCluster } from './fakes/closed-cluster.ts';
 import { byLevel } from './levels/level.ts';
+import { NAME_SERVER } from './simulation/clusters/specs.ts';
 import { isForTeams } from './teams/requests.ts';
 import { Application, addTeam, BROKER_SETTINGS, FEATURES } from './teams/team.ts';
 

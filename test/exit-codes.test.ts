@@ -1,7 +1,7 @@
 /** The exit codes of pods have the meaning that the operator gives them. */
 import { expect, test } from 'vitest';
-import { exitCodes } from '../command/mod.ts';
 import { DAMAGED_EXIT, WRONG_IDENTITY } from '../operator/mod.ts';
+import { exitCodes } from '../runtime/command/mod.ts';
 
 test('the operator knows what a broker ends with whose store belongs to another one', () => {
   expect(exitCodes.WrongIdentity.code).toBe(WRONG_IDENTITY);

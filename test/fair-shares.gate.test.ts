@@ -1,8 +1,8 @@
 /** The rules of fair shares in a simulated cluster, where each request counts as a few microseconds. */
 
 import { expect, test } from 'vitest';
-import { printPage } from '../metrics/mod.ts';
 import { brokerRequests, type Credentials } from '../protocol/mod.ts';
+import { printPage } from '../runtime/metrics/mod.ts';
 import { ADMIN } from './cluster/spec.ts';
 import type { ClosedCluster } from './fakes/closed-cluster.ts';
 import { withClosedCluster } from './fakes/closed-cluster.ts';

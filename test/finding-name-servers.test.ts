@@ -1,12 +1,12 @@
 /** Brokers and proxies find their name servers by DNS or by an address server, and follow changes. */
 
 import { expect, test } from 'vitest';
+import { RemotingClient } from '../network/remoting/mod.ts';
 import { brokerRequests, nameServerRequests } from '../protocol/mod.ts';
-import { RemotingClient } from '../remoting/mod.ts';
-import { SMALL_FILES } from '../simulation/clusters/servers.ts';
-import { SimulatedCluster } from '../simulation/clusters/simulated-cluster.ts';
-import { singleBroker } from '../simulation/clusters/specs.ts';
 import { type Settings } from './cluster/spec.ts';
+import { SMALL_FILES } from './simulation/clusters/servers.ts';
+import { SimulatedCluster } from './simulation/clusters/simulated-cluster.ts';
+import { singleBroker } from './simulation/clusters/specs.ts';
 import { FakeAddressServer } from './wire/address-server.ts';
 
 const NAMES = ['names0', 'names1', 'names2'];

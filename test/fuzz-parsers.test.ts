@@ -2,13 +2,13 @@ import { globSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
 import { runInNewContext } from 'node:vm';
 import { afterAll, expect, test } from 'vitest';
-import { Prng } from '../simulation/mod.ts';
 import { type Parser, samplesOf, textParser, tryInput } from './fuzz/parser.ts';
 import { Probes } from './fuzz/probes.ts';
 import { type Finding, Search } from './fuzz/search.ts';
 import { SeededThread, tryMany } from './fuzz/seeded.ts';
 import { requireTarget, targets } from './fuzz/targets.ts';
 import { level } from './levels/level.ts';
+import { Prng } from './simulation/mod.ts';
 import { usedBufferBytes } from './used-memory.ts';
 
 const names =

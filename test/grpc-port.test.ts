@@ -5,9 +5,9 @@ import { connect, type Socket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { type ConnectionOptions, connect as connectTls } from 'node:tls';
 import { expect, onTestFinished, test } from 'vitest';
-import { GrpcServer, type Method } from '../grpc/mod.ts';
+import { GrpcServer, type Method } from '../network/grpc/mod.ts';
+import { dispatcher, RemotingServer, serverTlsOf } from '../network/remoting/mod.ts';
 import { nameServerRequests } from '../protocol/mod.ts';
-import { dispatcher, RemotingServer, serverTlsOf } from '../remoting/mod.ts';
 import { nodeRuntime } from '../runtime/node/mod.ts';
 import { silentLog } from './fakes/silent-log.ts';
 

@@ -1,10 +1,10 @@
 /** Every request that reads or copies a record, for every record of a log that is no message. */
 import { expect, test } from 'vitest';
+import { RemotingClient } from '../network/remoting/mod.ts';
 import * as protocol from '../protocol/mod.ts';
-import { RemotingClient } from '../remoting/mod.ts';
-import { pushHeartbeatOf, topicOf } from '../simulation/life/group-client.ts';
 import { BROKER_AT, pullHeader, sendHeader } from './fakes/broker-world.ts';
 import { type PopWorld, withPop } from './fakes/pop-world.ts';
+import { pushHeartbeatOf, topicOf } from './simulation/life/group-client.ts';
 
 const { brokerRequests, decodeRecord, encodeRecord, PROPERTY } = protocol;
 const JOURNALS = [

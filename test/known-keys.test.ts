@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { isDerived, type Options, parseProperties, type Schema } from '../config/mod.ts';
-import { OTHER_DEFAULTS } from '../migrate/mod.ts';
+import { OTHER_DEFAULTS } from '../cli/migrate/plan/mod.ts';
+import { isDerived, type Options, parseProperties, type Schema } from '../runtime/config/mod.ts';
 import { findSchemas } from '../tools/tables.ts';
 
 const schemas = await findSchemas();

@@ -2,7 +2,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { brokerSchema } from '../broker/mod.ts';
-import { ConfigError, loadConfig } from '../config/mod.ts';
+import { ConfigError, loadConfig } from '../runtime/config/mod.ts';
 import { byLevel, firstSeed } from './levels/level.ts';
 
 const host = { name: 'm', address: '127.0.0.1', homeFolder: '/home', environment: {} };

@@ -1,17 +1,17 @@
 /** What starts RocketMQ's server starts ours, unless that could lose data or leave it open. */
 import { expect, test } from 'vitest';
 import { brokerSchema } from '../broker/mod.ts';
+import { controllerSchema } from '../controller/mod.ts';
+import { dashboardSchema } from '../dashboard/mod.ts';
+import { nameServerSchema } from '../nameserver/mod.ts';
+import { proxySchema } from '../proxy/mod.ts';
 import {
   loadConfig,
   type Options,
   readTolerantly,
   type Schema,
   tlsOptions,
-} from '../config/mod.ts';
-import { controllerSchema } from '../controller/mod.ts';
-import { dashboardSchema } from '../dashboard/mod.ts';
-import { nameServerSchema } from '../nameserver/mod.ts';
-import { proxySchema } from '../proxy/mod.ts';
+} from '../runtime/config/mod.ts';
 
 const host = { name: 'm', address: '127.0.0.1', homeFolder: '/home', environment: {} };
 const load = <T extends Options>(schema: Schema<T>, text: string) =>

@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import * as admin from '../admin/mod.ts';
 import { OtherBrokers } from '../broker/mod.ts';
 import { brokerRequests } from '../protocol/mod.ts';
-import { SimulatedCluster } from '../simulation/clusters/simulated-cluster.ts';
-import { NAME_SERVER } from '../simulation/clusters/specs.ts';
 import { sendHeader } from './fakes/broker-world.ts';
+import { SimulatedCluster } from './simulation/clusters/simulated-cluster.ts';
+import { NAME_SERVER } from './simulation/clusters/specs.ts';
 
 const PLACE = { brokerName: 'a', topic: 'orders' };
 

@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { Admin, Consumer } from '../client/mod.ts';
+import { RemotingClient } from '../network/remoting/mod.ts';
 import type { Quota } from '../protocol/bodies/mod.ts';
 import {
   brokerRequests,
@@ -10,13 +11,12 @@ import {
   encodeHandle,
   responseCodes,
 } from '../protocol/mod.ts';
-import { RemotingClient } from '../remoting/mod.ts';
-import { codeOf, message, receive, send } from '../simulation/clusters/proxied-cluster.ts';
-import { NAME_SERVER } from '../simulation/clusters/specs.ts';
 import { ADMIN } from './cluster/spec.ts';
 import { pullHeader } from './fakes/broker-world.ts';
 import type { ClosedCluster } from './fakes/closed-cluster.ts';
 import { withClosedCluster } from './fakes/closed-cluster.ts';
+import { codeOf, message, receive, send } from './simulation/clusters/proxied-cluster.ts';
+import { NAME_SERVER } from './simulation/clusters/specs.ts';
 
 const { SUCCESS, FLOW_CONTROL } = responseCodes;
 const SEND = { a: 'shop', b: 'orders', c: 'TBW102', d: '1', e: '0', f: '0', g: '1', h: '0' };

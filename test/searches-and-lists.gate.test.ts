@@ -3,9 +3,9 @@
 import { expect, test } from 'vitest';
 import { DirectAdmin, type MessagePage, MessageSearch, Producer } from '../client/mod.ts';
 import { responseCodes } from '../protocol/mod.ts';
-import { NAME_SERVER } from '../simulation/clusters/specs.ts';
 import { ADMIN } from './cluster/spec.ts';
 import { withClosedCluster } from './fakes/closed-cluster.ts';
+import { NAME_SERVER } from './simulation/clusters/specs.ts';
 
 const LIMITS = { connectTimeoutMs: 3000, callTimeoutMs: 30_000, connectionsMax: 4 };
 const QUERY_MESSAGE = 12;

@@ -1,6 +1,13 @@
 /** No secret is printed. */
 import { expect, test } from 'vitest';
 import { brokerSchema } from '../broker/mod.ts';
+import { containerSchema } from '../cli/container/server/mod.ts';
+import { redact } from '../cli/kubectl/mod.ts';
+import { controllerSchema } from '../controller/mod.ts';
+import { dashboardSchema } from '../dashboard/mod.ts';
+import { nameServerSchema } from '../nameserver/mod.ts';
+import { operatorSchema } from '../operator/mod.ts';
+import { proxySchema } from '../proxy/mod.ts';
 import {
   ConfigError,
   changeSettings,
@@ -10,15 +17,8 @@ import {
   type Schema,
   type Sources,
   shownValue,
-} from '../config/mod.ts';
-import { containerSchema } from '../container/mod.ts';
-import { controllerSchema } from '../controller/mod.ts';
-import { dashboardSchema } from '../dashboard/mod.ts';
-import { redact } from '../kubectl/mod.ts';
-import { nameServerSchema } from '../nameserver/mod.ts';
-import { operatorSchema } from '../operator/mod.ts';
-import { proxySchema } from '../proxy/mod.ts';
-import { Simulation } from '../simulation/mod.ts';
+} from '../runtime/config/mod.ts';
+import { Simulation } from './simulation/mod.ts';
 
 const { disk, log } = new Simulation(1).host('host').boot();
 const place = { disk, log, file: undefined, blackList: [] };

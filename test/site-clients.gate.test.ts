@@ -5,13 +5,13 @@ import { applyPromotion, previewPromotion, switchOver } from '../admin/mod.ts';
 import { Consumer, Producer } from '../client/mod.ts';
 import { subscriptionGroupConfig } from '../protocol/bodies/mod.ts';
 import { sleep } from '../runtime/mod.ts';
-import { GrpcClient } from '../simulation/clients/grpc-client.ts';
-import * as grpc from '../simulation/clusters/proxied-cluster.ts';
 import { serversOf } from './cluster/running-cluster.ts';
 import { ADMIN } from './cluster/spec.ts';
 import { signedMetadata } from './fakes/closed-cluster.ts';
 import type { SitePair } from './fakes/site-pair.ts';
 import { type PairOptions, startSites } from './fakes/site-pair.ts';
+import { GrpcClient } from './simulation/clients/grpc-client.ts';
+import * as grpc from './simulation/clusters/proxied-cluster.ts';
 
 const topic = grpc.TOPIC.name;
 

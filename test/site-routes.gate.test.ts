@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { applyPromotion, previewPromotion } from '../admin/mod.ts';
+import { NameServerClient, RemotingClient } from '../network/remoting/mod.ts';
 import { brokerRequests, JAVA, versionNumber } from '../protocol/mod.ts';
-import { NameServerClient, RemotingClient } from '../remoting/mod.ts';
 import type { Random } from '../runtime/mod.ts';
 import { type Site } from './cluster/spec.ts';
 import type { SitePair } from './fakes/site-pair.ts';

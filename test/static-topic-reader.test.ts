@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { Reader } from '../client/mod.ts';
-import { NAME_SERVER } from '../simulation/clusters/specs.ts';
 import { sendHeader } from './fakes/broker-world.ts';
 import { StaticTopic, TOPIC } from './fakes/static-topic.ts';
+import { NAME_SERVER } from './simulation/clusters/specs.ts';
 
 test('a reader of a queue that has moved gets the offsets that the senders were told', async () => {
   const topic = await StaticTopic.start(['a', 'b']);

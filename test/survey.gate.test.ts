@@ -3,10 +3,10 @@
 import { expect, test } from 'vitest';
 import { connect, findProblems, Surveyor } from '../admin/mod.ts';
 import type { Runtime } from '../runtime/mod.ts';
-import * as grpc from '../simulation/clusters/proxied-cluster.ts';
-import { NAME_SERVER } from '../simulation/clusters/specs.ts';
 import { ADMIN } from './cluster/spec.ts';
 import { ENFORCED_TLS, withClosedCluster } from './fakes/closed-cluster.ts';
+import * as grpc from './simulation/clusters/proxied-cluster.ts';
+import { NAME_SERVER } from './simulation/clusters/specs.ts';
 
 const SIMPLE_CONSUMER = 3;
 

@@ -4,9 +4,10 @@ import { equal } from 'node:assert/strict';
 import { expect, test } from 'vitest';
 import { applyResend, connect, previewResend } from '../admin/mod.ts';
 import { brokerRequests, encodeBatch, formatProperty } from '../protocol/mod.ts';
-import type { GrpcClient } from '../simulation/clients/grpc-client.ts';
-import { SimulatedCollector, traceParentOf } from '../simulation/clusters/collector.ts';
-import type { ProxiedCluster } from '../simulation/clusters/proxied-cluster.ts';
+import { encodeRejection } from './opentelemetry/otlp.ts';
+import type { GrpcClient } from './simulation/clients/grpc-client.ts';
+import { SimulatedCollector, traceParentOf } from './simulation/clusters/collector.ts';
+import type { ProxiedCluster } from './simulation/clusters/proxied-cluster.ts';
 import {
   ack,
   GROUP,
@@ -16,9 +17,8 @@ import {
   send,
   TOPIC,
   withProxiedCluster,
-} from '../simulation/clusters/proxied-cluster.ts';
-import { SimulatedCluster } from '../simulation/clusters/simulated-cluster.ts';
-import { encodeRejection } from './opentelemetry/otlp.ts';
+} from './simulation/clusters/proxied-cluster.ts';
+import { SimulatedCluster } from './simulation/clusters/simulated-cluster.ts';
 import { usedHeapBytes } from './used-memory.ts';
 
 const BROKER = 'broker-0:10911';

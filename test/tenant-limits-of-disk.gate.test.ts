@@ -4,8 +4,8 @@
  */
 import { expect, test, vi } from 'vitest';
 import { decodeRecords, HALF_TOPIC, popRetryTopic } from '../protocol/mod.ts';
-import { Simulation } from '../simulation/mod.ts';
 import { byLevel, firstSeed } from './levels/level.ts';
+import { Simulation } from './simulation/mod.ts';
 import { REFUSAL, WAYS, World } from './teams/small-disks.ts';
 import { Application } from './teams/team.ts';
 

@@ -2,9 +2,9 @@
 import { expect, test } from 'vitest';
 import { brokerSchema, startBroker } from '../broker/mod.ts';
 import { Admin, Producer } from '../client/mod.ts';
-import { loadConfig } from '../config/mod.ts';
 import { nameServerSchema, startNameServer } from '../nameserver/mod.ts';
-import { RemotingClient, secured, withinGroup } from '../remoting/mod.ts';
+import { RemotingClient, secured, withinGroup } from '../network/remoting/mod.ts';
+import { loadConfig } from '../runtime/config/mod.ts';
 import {
   makeDurableFolder,
   openSslNameOf,
@@ -14,8 +14,8 @@ import {
   TLS_CIPHERS,
   tlsModule,
 } from '../runtime/mod.ts';
-import { type Host, Simulation } from '../simulation/mod.ts';
 import { authority, writeServerFiles } from './fakes/certificates.ts';
+import { type Host, Simulation } from './simulation/mod.ts';
 
 const SERVES = [
   'tls.server.mode=enforcing',

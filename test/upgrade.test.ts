@@ -1,8 +1,8 @@
 /** What the operator of this version makes of manifests that were written for an earlier one. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { EARLIER_VERSIONS, ownVersion } from '../command/mod.ts';
 import { componentObjects, readManifest } from '../manifest/mod.ts';
+import { EARLIER_VERSIONS, ownVersion } from '../runtime/command/mod.ts';
 
 const QUICKSTART = readFileSync(new URL('../examples/quickstart.yaml', import.meta.url), 'utf8');
 

@@ -2,19 +2,19 @@
 
 import { expect, test } from 'vitest';
 import { brokerSchema } from '../broker/mod.ts';
-import { loadConfig } from '../config/mod.ts';
 import { keyTable } from '../manifest/mod.ts';
+import { RemotingClient } from '../network/remoting/mod.ts';
 import {
   brokerRequests,
   type Credentials,
   nameServerRequests,
   parseOffsetMessageId,
 } from '../protocol/mod.ts';
-import { RemotingClient } from '../remoting/mod.ts';
-import { codeOf, message, send } from '../simulation/clusters/proxied-cluster.ts';
+import { loadConfig } from '../runtime/config/mod.ts';
 import { WITH_USERS } from './cluster/layout.ts';
 import { ADMIN } from './cluster/spec.ts';
 import { withClosedCluster } from './fakes/closed-cluster.ts';
+import { codeOf, message, send } from './simulation/clusters/proxied-cluster.ts';
 
 const { AUTH_CREATE_USER, AUTH_GET_USER, CONSUMER_SEND_MSG_BACK, PREPARE_REPLICA } = brokerRequests;
 const [SUCCESS, NO_PERMISSION] = [0, 16];

@@ -110,6 +110,37 @@ export const layers: readonly (readonly string[])[] = [
   ['runtime'],
 ];
 
+/** The components that have no folder of their own at the root. */
+const folders: Readonly<Record<string, string>> = {
+  remoting: 'network/remoting',
+  grpc: 'network/grpc',
+  access: 'network/access',
+  bucket: 'network/bucket',
+  telemetry: 'network/telemetry',
+  config: 'runtime/config',
+  metrics: 'runtime/metrics',
+  command: 'runtime/command',
+  container: 'cli/container/server',
+  kubectl: 'cli/kubectl',
+  migrate: 'cli/migrate/plan',
+  simulation: 'test/simulation',
+  bench: 'test/bench',
+};
+
+export function folderOf(component: string): string {
+  return folders[component] ?? component;
+}
+
+export function componentOf(path: string): string {
+  const inner = Object.keys(folders).find((name) => path.startsWith(`${folderOf(name)}/`));
+  return inner ?? path.split('/', 1)[0] ?? '';
+}
+
+/** The folders at the root that have shipped code. */
+export const sourceFolders: readonly string[] = [
+  ...new Set(layers.flat().map((name) => folderOf(name).split('/', 1)[0] ?? name)),
+];
+
 /** These folders may import every component through its door; only tests import them. */
 export const beside: readonly string[] = ['simulation', 'test', 'bench', 'tools'];
 
@@ -124,16 +155,16 @@ export const machineUsers = [
   'runtime/node/',
   'runtime/tls/private-key.ts',
   'cli/',
-  'command/own-package.ts',
-  'kubectl/',
+  'runtime/command/own-package.ts',
+  'cli/kubectl/',
   'local/',
-  'metrics/management',
+  'runtime/metrics/management',
   'operator/',
   'dashboard/http/',
 ];
 
 /** TLS only works on connections that it is given, and uses nothing else of the machine. */
-export const tlsFiles = ['remoting/tls-', 'runtime/tls/', 'runtime/http-connections.ts'];
+export const tlsFiles = ['network/remoting/tls-', 'runtime/tls/', 'runtime/http-connections.ts'];
 
 /** The same holds for this client of HTTP. */
 export const httpFiles = ['runtime/http.ts', 'runtime/http-connections.ts', 'runtime/network.ts'];
@@ -144,25 +175,25 @@ export const packages: Readonly<Record<string, readonly string[]>> = {
   '@exodus/bytes': ['runtime/typed-text.ts'],
   '@peculiar/asn1-schema': ['runtime/tls/x509.ts'],
   '@peculiar/asn1-x509': ['runtime/tls/x509.ts'],
-  'ipaddr.js': ['access/address-range.ts', 'runtime/tls/x509.ts'],
-  'properties-file': ['config/properties.ts'],
+  'ipaddr.js': ['network/access/address-range.ts', 'runtime/tls/x509.ts'],
+  'properties-file': ['runtime/config/properties.ts'],
   koffi: ['runtime/node/file-system-sync.ts', 'cli/garbage-watch.ts'],
   pino: ['runtime/node/'],
-  'prom-client': ['metrics/exposition.ts'],
+  'prom-client': ['runtime/metrics/exposition.ts'],
   '@kubernetes/client-node': ['operator/kube/'],
   '@marcbachmann/cel-js': ['manifest/schema/cel.ts'],
   typebox: ['manifest/', 'admin/', 'dashboard/'],
-  yaml: ['config/yaml/', 'manifest/', 'operator/', 'cli/', 'dashboard/'],
+  yaml: ['runtime/config/yaml/', 'manifest/', 'operator/', 'cli/', 'dashboard/'],
   fastify: ['dashboard/http/'],
   '@fastify/cookie': ['dashboard/http/'],
-  jose: ['access/sign-in/issuer.ts'],
+  jose: ['network/access/sign-in/issuer.ts'],
   'openid-client': ['dashboard/login/oidc.ts'],
   preact: ['dashboard/web/'],
   commander: ['cli/'],
   'string-width': ['cli/table.ts'],
   croner: ['broker/storing/times.ts'],
-  '@smithy/signature-v4': ['bucket/signing.ts'],
-  s3mini: ['bucket/s3-bucket.ts'],
+  '@smithy/signature-v4': ['network/bucket/signing.ts'],
+  s3mini: ['network/bucket/s3-bucket.ts'],
   tar: ['broker/features/backup/tar.ts'],
 };
 

@@ -3,7 +3,7 @@
  * rules of the operator's Roles, its alert rules and dashboards, the versions, the schema of a cluster's
  * values. The operator's chart has its CRDs through a symbolic link to `crds/`.
  */
-import { formatYaml } from '../config/yaml/mod.ts';
+
 import { definitions } from '../manifest/mod.ts';
 import { type Resource, resources } from '../operator/kube/mod.ts';
 import {
@@ -15,6 +15,7 @@ import {
   operatorRules,
   relabelings,
 } from '../operator/monitoring/mod.ts';
+import { formatYaml } from '../runtime/config/yaml/mod.ts';
 import type { Source } from './architecture.ts';
 import { clusterValuesSchema } from './charts/cluster-values.ts';
 import { deployedOperator } from './charts/deploy.ts';

@@ -7,6 +7,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { componentOf } from './architecture.ts';
 import { root } from './tree.ts';
 
 const MEASURES = ['lines', 'branches', 'functions'] as const;
@@ -27,14 +28,14 @@ const linesMinOf: Readonly<Record<string, number>> = { cli: 60, local: 85 };
 const runByProcesses: readonly RegExp[] = [
   /^cli\/(?:main|configuration|roles?|local-mode|name-server-with-controller|starting-signals|tier-threads|tier-thread|young-heap|scripts\/run-script)\.ts$/,
   /^local\/main\.ts$/,
-  /^cli\/(?:commands|container)\//,
+  /^cli\/(?:commands|container(?!\/server))\//,
   /^cli\/admin\/(?:invoke|consent|[a-z-]+\/commands)\.ts$/,
   /^(?:cli\/)?admin\/brokers\/hand-over\.ts$/,
   /^cli\/admin\/messages\/redeliver\.ts$/,
 ];
 
 function byComponent(coverage: Coverage): Map<string, FileCoverage[]> {
-  const groups = Map.groupBy(coverage, ([path]) => path.split('/', 1)[0] ?? '');
+  const groups = Map.groupBy(coverage, ([path]) => componentOf(path));
   return new Map([...groups].map(([name, files]) => [name, files.map(([, file]) => file)]));
 }
 

@@ -5,7 +5,7 @@
  * checks need (`expected`, `additionalProperties: false`) are left out. ADR 76 explains the two
  * versions.
  */
-import { formatYaml } from '../config/yaml/mod.ts';
+
 import {
   API_VERSION,
   API_VERSIONS,
@@ -17,6 +17,7 @@ import {
   OLDEST_API_VERSION,
   type StatedRule,
 } from '../manifest/mod.ts';
+import { formatYaml } from '../runtime/config/yaml/mod.ts';
 import type { Source } from './architecture.ts';
 
 type Json = Readonly<Record<string, unknown>>;

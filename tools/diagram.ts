@@ -1,11 +1,17 @@
 /** Draws the layers from the table that the architecture test enforces. */
-import { beside, layers, mayImport } from './architecture.ts';
+import { beside, folderOf, layers, mayImport } from './architecture.ts';
 import { inside } from './parts.ts';
 import { page } from './reference.ts';
 
 /** The picture of the components, between the two markers in ARCHITECTURE.md. */
 export function drawLayers(): string {
-  return ['```', ...picture(layers), '', ` beside   ${beside.join('   ')}`, '```'].join('\n');
+  return [
+    '```',
+    ...picture(layers.map((names) => names.map(folderOf))),
+    '',
+    ` beside   ${beside.map(folderOf).join('   ')}`,
+    '```',
+  ].join('\n');
 }
 
 /** What each component, and each part of a component, may import. */
@@ -33,11 +39,7 @@ export function layersPage(): string {
 type Rows = readonly (readonly string[])[];
 
 function picture(rows: Rows): string[] {
-  const width = Math.max(...rows.flat().map((name) => name.length)) + 3;
-  return rows.map((names, index) => {
-    const cells = names.map((name) => name.padEnd(width)).join('');
-    return ` ${rows.length - 1 - index}   ${cells}`.trimEnd();
-  });
+  return rows.map((names, index) => ` ${rows.length - 1 - index}   ${names.join('   ')}`);
 }
 
 function table(

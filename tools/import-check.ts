@@ -1,6 +1,7 @@
 /** Checks the imports of a source file against the tables in `architecture.ts` and `parts.ts`. */
 import {
   beside,
+  componentOf,
   fuzzing,
   httpFiles,
   machineUsers,
@@ -20,7 +21,7 @@ const machine =
 /** The forbidden imports of `source`, one sentence each. */
 export function violations({ path, text }: Source): string[] {
   const { targets, computed } = importsOf(text);
-  const isLayered = Object.hasOwn(mayImport, path.split('/')[0] ?? '');
+  const isLayered = Object.hasOwn(mayImport, componentOf(path));
   const isTest = path.endsWith('.test.ts');
   return [
     ...targets.flatMap((target) => {
@@ -40,7 +41,7 @@ function wrongPackage(path: string, target: string): string[] {
   if (target.startsWith('node:')) return [];
   const name = target.split('/', target.startsWith('@') ? 2 : 1).join('/');
   const places = Object.hasOwn(packages, name) ? (packages[name] ?? []) : [];
-  if (places.some((place) => path.startsWith(place))) return [];
+  if (places.some((place) => isIn(path, place))) return [];
   const right = places.length === 0 ? 'nowhere' : places.join(' and ');
   return [`${path} uses the package ${name}, which is for ${right}: see tools/architecture.ts`];
 }
@@ -51,7 +52,12 @@ function mayUseMachine(path: string, target: string): boolean {
     ...(target === 'node:tls' ? tlsFiles : []),
     ...(target === 'node:http' ? httpFiles : []),
   ];
-  return places.some((place) => path.startsWith(place));
+  return places.some((place) => isIn(path, place));
+}
+
+/** What is allowed for a component is not allowed for the components inside its folder. */
+function isIn(path: string, place: string): boolean {
+  return path.startsWith(place) && componentOf(path) === componentOf(place);
 }
 
 function wrongPlace(path: string, target: string): string[] {
@@ -60,8 +66,7 @@ function wrongPlace(path: string, target: string): string[] {
   if (isFixture(resolved) && !isTest && !isFixture(path) && !path.startsWith(fuzzing)) {
     return [`${path} imports ${resolved}, which is for tests`];
   }
-  const component = path.split('/')[0] ?? '';
-  if (resolved.split('/')[0] !== component) return wrongNeighbour(path, target, resolved);
+  if (componentOf(resolved) !== componentOf(path)) return wrongNeighbour(path, target, resolved);
   // A test may import every part of its component.
   return isTest ? [] : wrongPart(path, resolved);
 }
@@ -92,8 +97,8 @@ function wrongPart(path: string, resolved: string): string[] {
 }
 
 function wrongNeighbour(path: string, target: string, resolved: string): string[] {
-  const [module = ''] = path.split('/');
-  const [other = ''] = resolved.split('/');
+  const module = componentOf(path);
+  const other = componentOf(resolved);
   if (module === 'tools' || path === 'vitest.config.ts') return [];
   if (beside.includes(other)) {
     // Tests may share their equipment, but shipped code must not use it.

@@ -167,7 +167,7 @@ export const inside: Readonly<Record<string, Layering>> = {
       ['objects', 'scheduling'],
     ],
   },
-  simulation: {
+  'test/simulation': {
     mayImport: {
       core: [],
       'seeds.ts': [],

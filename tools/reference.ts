@@ -3,9 +3,6 @@
  * describe exactly what exists.
  */
 import type { Command } from 'commander';
-import { exitCodes } from '../command/mod.ts';
-import { type Options, type Schema, toMarkdown } from '../config/mod.ts';
-import type { Rows } from '../metrics/mod.ts';
 import {
   brokerRequests,
   clientRequests,
@@ -18,6 +15,9 @@ import {
   type RequestTable,
   responseCodeName,
 } from '../protocol/mod.ts';
+import { exitCodes } from '../runtime/command/mod.ts';
+import { type Options, type Schema, toMarkdown } from '../runtime/config/mod.ts';
+import type { Rows } from '../runtime/metrics/mod.ts';
 import { commandLines } from './commands.ts';
 import { code, table } from './markdown.ts';
 import type { RequestState } from './served-requests.ts';

@@ -1,7 +1,7 @@
 /** Finds out which requests this version's broker knows, by starting one on a simulated machine. */
 import { brokerSchema, startBroker } from '../broker/mod.ts';
-import { loadConfig } from '../config/mod.ts';
-import { Simulation } from '../simulation/mod.ts';
+import { loadConfig } from '../runtime/config/mod.ts';
+import { Simulation } from '../test/simulation/mod.ts';
 
 export type RequestState = 'yes' | 'no';
 

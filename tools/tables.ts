@@ -6,9 +6,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { Options, Schema } from '../config/mod.ts';
-import type { Rows } from '../metrics/mod.ts';
-import { mayImport } from './architecture.ts';
+import type { Options, Schema } from '../runtime/config/mod.ts';
+import type { Rows } from '../runtime/metrics/mod.ts';
+import { folderOf, mayImport } from './architecture.ts';
 import { root } from './tree.ts';
 
 export interface MetricsTable {
@@ -35,10 +35,12 @@ export async function findMetrics(): Promise<MetricsTable[]> {
 }
 
 async function modulesNamed(file: string) {
-  const present = Object.keys(mayImport).filter((name) => existsSync(join(root, name, file)));
+  const present = Object.keys(mayImport).filter((name) =>
+    existsSync(join(root, folderOf(name), file)),
+  );
   return Promise.all(
     present.map(async (component) => {
-      const url = pathToFileURL(join(root, component, file)).href;
+      const url = pathToFileURL(join(root, folderOf(component), file)).href;
       const exports = Object.values((await import(url)) as Record<string, unknown>);
       return { component, exports };
     }),

@@ -1,5 +1,5 @@
 /** Reads and changes the settings of running brokers. Values that may be secret are hidden. */
-import { shownValue } from '../../config/mod.ts';
+import { shownValue } from '../../runtime/config/mod.ts';
 import { AdminError } from '../admin-error.ts';
 import type { Connection } from '../connection.ts';
 import { type BrokerProcess, type BrokerSelection, requireBrokers } from './masters.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
-import { NAME_SERVER, singleBrokers } from '../../simulation/clusters/specs.ts';
+import { SimulatedCluster } from '../../test/simulation/clusters/simulated-cluster.ts';
+import { NAME_SERVER, singleBrokers } from '../../test/simulation/clusters/specs.ts';
 import * as admin from '../mod.ts';
 import { stateOf } from './status.ts';
 

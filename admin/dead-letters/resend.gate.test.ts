@@ -2,9 +2,9 @@ import { expect, test, vi } from 'vitest';
 import { Producer, RemoteRefusal } from '../../client/mod.ts';
 import { type Command, responseCodes } from '../../protocol/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
 import { makeDeadLetters, resendAll } from '../../test/costs/admin-commands.ts';
 import { withAdminWorld } from '../../test/fakes/admin-world.ts';
+import { NAME_SERVER } from '../../test/simulation/clusters/specs.ts';
 import * as admin from '../mod.ts';
 
 const TOO_LARGE = /its properties have 31\d+ bytes, limit is 30720/;

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { Producer } from '../../client/mod.ts';
 import { PROPERTY, TIMER_TOPIC } from '../../protocol/mod.ts';
-import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
 import { withAdminWorld } from '../../test/fakes/admin-world.ts';
+import { NAME_SERVER } from '../../test/simulation/clusters/specs.ts';
 import { type Connection, connect } from '../connection.ts';
 import { readDelayQueues } from './delay-queues.ts';
 import { listDelayed } from './delayed-messages.ts';

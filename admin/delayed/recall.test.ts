@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { sleep } from '../../runtime/mod.ts';
-import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
 import { withAdminWorld } from '../../test/fakes/admin-world.ts';
+import { NAME_SERVER } from '../../test/simulation/clusters/specs.ts';
 import * as admin from '../mod.ts';
 
 test('the preview of a recall names the message, which waits until the recall is applied', () =>

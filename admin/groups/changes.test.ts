@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { deadLetterTopic, responseCodes } from '../../protocol/mod.ts';
-import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
-import { NAME_SERVER, singleBrokers } from '../../simulation/clusters/specs.ts';
-import { Tap } from '../../simulation/clusters/tap.ts';
+import { SimulatedCluster } from '../../test/simulation/clusters/simulated-cluster.ts';
+import { NAME_SERVER, singleBrokers } from '../../test/simulation/clusters/specs.ts';
+import { Tap } from '../../test/simulation/clusters/tap.ts';
 import { connect } from '../connection.ts';
 import { createTopic } from '../topics/changes.ts';
 import { applyGroupDeletion, createGroup, previewGroupDeletion } from './changes.ts';

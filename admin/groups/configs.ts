@@ -1,8 +1,8 @@
 /** The settings of consumer groups. Each master has its own copy, or may not have the group at all. */
 import { type GroupConfig, isOwnGroup } from '../../client/mod.ts';
-import { findNearest } from '../../config/mod.ts';
 import { groupAttribute } from '../../protocol/bodies/mod.ts';
 import { Failure, requireGroupName } from '../../protocol/mod.ts';
+import { findNearest } from '../../runtime/config/mod.ts';
 import type { BrokerProcess, Masters } from '../brokers/masters.ts';
 
 export interface GroupOnMaster {

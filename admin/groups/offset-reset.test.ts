@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
 import { withAdminWorld } from '../../test/fakes/admin-world.ts';
+import { NAME_SERVER } from '../../test/simulation/clusters/specs.ts';
 import * as admin from '../mod.ts';
 
 const queue = { brokerName: 'broker-a', queueId: 0 };

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { Producer } from '../../client/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
-import { NAME_SERVER, singleBrokers } from '../../simulation/clusters/specs.ts';
+import { SimulatedCluster } from '../../test/simulation/clusters/simulated-cluster.ts';
+import { NAME_SERVER, singleBrokers } from '../../test/simulation/clusters/specs.ts';
 import { lookUpMasters } from '../brokers/masters.ts';
 import { connect } from '../connection.ts';
 import { withPlainBody } from './bodies.ts';

@@ -2,7 +2,7 @@ import { deflateSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import type { ReceivedMessage } from '../../client/mod.ts';
 import { SYS_FLAG } from '../../protocol/mod.ts';
-import { simulated } from '../../simulation/mod.ts';
+import { simulated } from '../../test/simulation/mod.ts';
 import { selectSameContent } from './copies.ts';
 
 function formsOf(text: string): ReceivedMessage[] {

@@ -7,8 +7,8 @@ import {
   TransactionProducer,
 } from '../../client/mod.ts';
 import { assert, sleep } from '../../runtime/mod.ts';
-import { BROKER_A, NAME_SERVER } from '../../simulation/clusters/specs.ts';
 import { type AdminWorld, withAdminWorld } from '../../test/fakes/admin-world.ts';
+import { BROKER_A, NAME_SERVER } from '../../test/simulation/clusters/specs.ts';
 import * as admin from '../mod.ts';
 
 interface World {

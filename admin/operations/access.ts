@@ -1,5 +1,5 @@
 /** Changes who may use what: the rules of users, and the topics that are granted to tenants. */
-import { GRANT_ACTIONS, ownsName, resourceOf } from '../../access/mod.ts';
+import { GRANT_ACTIONS, ownsName, resourceOf } from '../../network/access/mod.ts';
 import { AdminError } from '../admin-error.ts';
 import { flag, list, name, oneOf, optional } from '../shapes/shapes.ts';
 import { changeUsers } from '../users/changes.ts';

@@ -1,5 +1,5 @@
 /** Changes the master of a broker group, and the settings of brokers. */
-import { shownValue } from '../../config/mod.ts';
+import { shownValue } from '../../runtime/config/mod.ts';
 import { AdminError } from '../admin-error.ts';
 import {
   applyForcedElection,

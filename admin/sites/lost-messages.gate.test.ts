@@ -6,12 +6,16 @@
 import assert from 'node:assert/strict';
 import { expect, test } from 'vitest';
 import * as protocol from '../../protocol/mod.ts';
-import { type Fields, type GroupClient, requestOf } from '../../simulation/life/group-client.ts';
-import { Prng } from '../../simulation/mod.ts';
-import { seeds } from '../../simulation/seeds.ts';
 import { type Site } from '../../test/cluster/spec.ts';
 import type { SitePair } from '../../test/fakes/site-pair.ts';
 import { startSites } from '../../test/fakes/site-pair.ts';
+import {
+  type Fields,
+  type GroupClient,
+  requestOf,
+} from '../../test/simulation/life/group-client.ts';
+import { Prng } from '../../test/simulation/mod.ts';
+import { seeds } from '../../test/simulation/seeds.ts';
 import { readLosses, readLostMessages, resendLoss } from './lost-messages.ts';
 
 const TOPICS = {

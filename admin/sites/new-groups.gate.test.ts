@@ -1,12 +1,12 @@
 /** A broker group is added while the two sites cannot reach each other, in each way that people try. */
 
 import { expect, test } from 'vitest';
-import { STORE } from '../../simulation/clusters/servers.ts';
-import type { Host } from '../../simulation/host.ts';
 import { type Site } from '../../test/cluster/spec.ts';
 import type { SitePair } from '../../test/fakes/site-pair.ts';
 import { startSites } from '../../test/fakes/site-pair.ts';
 import { byLevel } from '../../test/levels/level.ts';
+import { STORE } from '../../test/simulation/clusters/servers.ts';
+import type { Host } from '../../test/simulation/host.ts';
 import { readLosses, resendLoss } from './lost-messages.ts';
 import { applyPromotion, previewPromotion } from './take-over.ts';
 

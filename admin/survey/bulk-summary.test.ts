@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { sleep } from '../../runtime/mod.ts';
-import { BROKER_A, NAME_SERVER } from '../../simulation/clusters/specs.ts';
 import { withAdminWorld } from '../../test/fakes/admin-world.ts';
+import { BROKER_A, NAME_SERVER } from '../../test/simulation/clusters/specs.ts';
 import { connect } from '../connection.ts';
 import { readBulkSummary } from './bulk-summary.ts';
 

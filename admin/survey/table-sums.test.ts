@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { simulated } from '../../simulation/mod.ts';
+import { simulated } from '../../test/simulation/mod.ts';
 import { type Page, TableSums } from './table-sums.ts';
 
 test('topics on all brokers share the search in their list of brokers, and a repeated page counts once', () =>

@@ -3,10 +3,10 @@ import {
   brokerProgram,
   nameServerProgram,
   SMALL_FILES,
-} from '../../simulation/clusters/servers.ts';
-import { Cluster } from '../../simulation/life/cluster.ts';
-import { DledgerCluster } from '../../simulation/life/dledger-cluster.ts';
-import { type Host, Simulation } from '../../simulation/mod.ts';
+} from '../../test/simulation/clusters/servers.ts';
+import { Cluster } from '../../test/simulation/life/cluster.ts';
+import { DledgerCluster } from '../../test/simulation/life/dledger-cluster.ts';
+import { type Host, Simulation } from '../../test/simulation/mod.ts';
 import { connect } from '../connection.ts';
 import { findProblems } from '../findings/problems.ts';
 import { Surveyor, type SurveyorOptions } from './surveyor.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { sleep } from '../../runtime/mod.ts';
-import { simulated } from '../../simulation/mod.ts';
 import { serveFigures } from '../../test/fakes/admin-world.ts';
+import { simulated } from '../../test/simulation/mod.ts';
 import { connect } from '../connection.ts';
 import { WatchedBroker } from './watched-broker.ts';
 

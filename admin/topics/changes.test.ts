@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
 import { withAdminWorld } from '../../test/fakes/admin-world.ts';
+import { NAME_SERVER } from '../../test/simulation/clusters/specs.ts';
 import * as admin from '../mod.ts';
 
 test('an update keeps the settings that it does not name; a second creation is refused', () =>

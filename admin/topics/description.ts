@@ -5,7 +5,6 @@ import {
   type TopicConfig,
   type TopicRoute,
 } from '../../client/mod.ts';
-import { findNearest } from '../../config/mod.ts';
 import {
   Failure,
   isDerivedTopic,
@@ -15,6 +14,7 @@ import {
   requireTopicName,
   responseCodes,
 } from '../../protocol/mod.ts';
+import { findNearest } from '../../runtime/config/mod.ts';
 import { AdminError } from '../admin-error.ts';
 import { requireMasters } from '../brokers/masters.ts';
 import type { Connection } from '../connection.ts';

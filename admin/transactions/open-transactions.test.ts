@@ -1,8 +1,8 @@
 import { expect, test, vi } from 'vitest';
 import { parseOffsetMessageId } from '../../protocol/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
 import { withAdminWorld } from '../../test/fakes/admin-world.ts';
+import { NAME_SERVER } from '../../test/simulation/clusters/specs.ts';
 import * as admin from '../mod.ts';
 
 test('the preview of a check holds the open half messages, and refuses one that has ended', () =>

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { findRule, needOf, rulesOf } from '../../access/mod.ts';
+import { findRule, needOf, rulesOf } from '../../network/access/mod.ts';
 import { usersOfPlainAcl } from './plain-acl.ts';
 
 const PERMISSIONS = ['DENY', 'PUB', 'SUB', 'PUB|SUB', 'SUB|PUB', 'pub', 'ANY', ''];

@@ -1,5 +1,5 @@
 /** Imports users: reads all users of a broker, and creates users on the masters that lack them. */
-import { rulesOf } from '../../access/mod.ts';
+import { rulesOf } from '../../network/access/mod.ts';
 import type { StoredUser } from '../../protocol/bodies/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
 import { AdminError } from '../admin-error.ts';

@@ -1,6 +1,7 @@
 /** Reads and changes the users and access rules on each master. */
-import { findRuleOf, needOf, whyNoRule } from '../../access/mod.ts';
+
 import type { UserSettings } from '../../client/mod.ts';
+import { findRuleOf, needOf, whyNoRule } from '../../network/access/mod.ts';
 import type { Policy, PolicyEntry, Quota } from '../../protocol/bodies/mod.ts';
 import { AdminError } from '../admin-error.ts';
 import type { Masters } from '../brokers/masters.ts';

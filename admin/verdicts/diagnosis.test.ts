@@ -1,8 +1,8 @@
 import { expect, test, vi } from 'vitest';
 import { Consumer } from '../../client/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
 import { joinSlowMember, withAdminWorld } from '../../test/fakes/admin-world.ts';
+import { NAME_SERVER } from '../../test/simulation/clusters/specs.ts';
 import * as admin from '../mod.ts';
 
 test("a message that Gantry's own consumer never finishes is named with its member", () =>

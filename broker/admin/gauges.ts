@@ -5,7 +5,6 @@
  * between any two values. The generator yields `undefined` to allow a pause without giving a value.
  */
 
-import type { HistogramSeries } from '../../metrics/mod.ts';
 import {
   isDerivedTopic,
   isSystemGroup,
@@ -14,6 +13,7 @@ import {
   SCHEDULE_TOPIC,
   versionName,
 } from '../../protocol/mod.ts';
+import type { HistogramSeries } from '../../runtime/metrics/mod.ts';
 import { countPaths } from '../clients/client-paths.ts';
 import type { Member } from '../clients/consumers.ts';
 import type { Delivered } from '../clients/delivery-counts.ts';

@@ -1,5 +1,6 @@
 /** Requests of operators and tools about consumer groups and their clients. */
 
+import type { Handlers } from '../../network/remoting/mod.ts';
 import {
   type ConnectionInfo,
   consumerConnection,
@@ -14,7 +15,6 @@ import {
   topicList,
 } from '../../protocol/bodies/mod.ts';
 import { bodyLimits, type brokerRequests, Failure, languageName } from '../../protocol/mod.ts';
-import type { Handlers } from '../../remoting/mod.ts';
 import { type Clock, formatAddress } from '../../runtime/mod.ts';
 import type { Consumers, Member } from '../clients/consumers.ts';
 import type { Producers } from '../clients/producers.ts';

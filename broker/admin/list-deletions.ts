@@ -3,9 +3,10 @@
  * handler for single deletions, so the same replication and refusals apply. The list is deleted in
  * parts, and other requests run between the parts. After a failure, the earlier parts stay deleted.
  */
+
+import type { Handlers } from '../../network/remoting/mod.ts';
 import { groupDeletions, topicList } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure } from '../../protocol/mod.ts';
-import type { Handlers } from '../../remoting/mod.ts';
 import { type Clock, endOfTurn } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import { requireDeletable } from './topic-handlers.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { consumerConnection } from '../../protocol/bodies/mod.ts';
-import { GroupClient, pushHeartbeatOf } from '../../simulation/life/group-client.ts';
 import { Group } from '../../test/fakes/group-world.ts';
+import { GroupClient, pushHeartbeatOf } from '../../test/simulation/life/group-client.ts';
 
 const HEARTBEAT = pushHeartbeatOf('same', 'readers');
 

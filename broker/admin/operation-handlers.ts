@@ -1,6 +1,6 @@
 /** Requests of operators that concern the whole broker: settings, state, statistics, cleaning. */
 
-import { changeSettings, formatAnswer, printConfig } from '../../config/mod.ts';
+import type { Handlers } from '../../network/remoting/mod.ts';
 import {
   brokerStats,
   consumerOffsetTable,
@@ -8,7 +8,7 @@ import {
   kvTable,
 } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, type Command, Failure } from '../../protocol/mod.ts';
-import type { Handlers } from '../../remoting/mod.ts';
+import { changeSettings, formatAnswer, printConfig } from '../../runtime/config/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import type { RetentionStore } from '../../store/mod.ts';
 import { type BrokerConfig, brokerSchema } from '../config.ts';

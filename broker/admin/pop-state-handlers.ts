@@ -2,13 +2,14 @@
  * Tells tools which messages a POP group has in flight. Only the broker knows this, because POP
  * consumers own no queues. The request never loads the POP state, so it is free if POP is unused.
  */
+
+import type { Handlers } from '../../network/remoting/mod.ts';
 import {
   type PopGroupState,
   type PopQueueState,
   popGroupState,
 } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure, isRetryTopic } from '../../protocol/mod.ts';
-import type { Handlers } from '../../remoting/mod.ts';
 import { andThen } from '../../runtime/mod.ts';
 import type { ConsumeQueue } from '../../store/mod.ts';
 import { offsetsIn } from '../consume/pop/message-bits.ts';

@@ -3,6 +3,7 @@
  * a connected client, and returns the client's answer.
  */
 
+import type { Handlers } from '../../network/remoting/mod.ts';
 import { consumerStatus } from '../../protocol/bodies/mod.ts';
 import {
   ACCESS_FIELDS,
@@ -13,7 +14,6 @@ import {
   Failure,
   SIGNATURE,
 } from '../../protocol/mod.ts';
-import type { Handlers } from '../../remoting/mod.ts';
 import { NetworkError } from '../../runtime/mod.ts';
 import type { RecordStore } from '../../store/mod.ts';
 import type { Consumers, Member } from '../clients/consumers.ts';

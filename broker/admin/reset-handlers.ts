@@ -1,9 +1,10 @@
 /**
  * Handles requests that set a group's offsets to a time, to a number, or to another group's offsets.
  */
+
+import type { Handlers } from '../../network/remoting/mod.ts';
 import { correctionOffsets, type MessageQueue, resetOffsets } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure, isLightName } from '../../protocol/mod.ts';
-import type { Handlers } from '../../remoting/mod.ts';
 import type { ConsumeQueue, SearchStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { PopService } from '../consume/pop/pop-service.ts';

@@ -2,9 +2,10 @@
  * Requests about RocksDB, in which RocketMQ can keep settings, consume queues and timers. Gantry keeps
  * all of these in plain files, so there is nothing to check, to export or to switch.
  */
+
+import type { Handlers } from '../../network/remoting/mod.ts';
 import { rocksDbProgress } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure } from '../../protocol/mod.ts';
-import type { Handlers } from '../../remoting/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 
 type Names =

@@ -1,10 +1,11 @@
 /** The request that creates a static topic on this broker or moves its logical queues. */
+
+import type { Handlers } from '../../network/remoting/mod.ts';
 import {
   type TopicQueueMappingDetail,
   topicQueueMappingDetail,
 } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure } from '../../protocol/mod.ts';
-import type { Handlers } from '../../remoting/mod.ts';
 import { type Clock, sleep } from '../../runtime/mod.ts';
 import type { LogStore } from '../../store/mod.ts';
 import type { LateMessages } from '../consume/static-topics/late-messages.ts';

@@ -1,4 +1,6 @@
 /** Progress of queues and groups, which tools show as topic status and consumer progress. */
+
+import type { Handlers } from '../../network/remoting/mod.ts';
 import {
   type ConsumeStats,
   consumeStats,
@@ -7,7 +9,6 @@ import {
   topicStatsTable,
 } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure } from '../../protocol/mod.ts';
-import type { Handlers } from '../../remoting/mod.ts';
 import { andThen, awaiting } from '../../runtime/mod.ts';
 import type { ConsumeQueue, SearchStore } from '../../store/mod.ts';
 import { type Consumers, topicsOfMembers } from '../clients/consumers.ts';

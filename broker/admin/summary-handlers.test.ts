@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
+import { RemotingClient } from '../../network/remoting/mod.ts';
 import { subscriptionGroupConfig, subscriptionGroupList } from '../../protocol/bodies/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
-import { RemotingClient } from '../../remoting/mod.ts';
-import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
-import { BROKER_A, singleBrokers } from '../../simulation/clusters/specs.ts';
+import { SimulatedCluster } from '../../test/simulation/clusters/simulated-cluster.ts';
+import { BROKER_A, singleBrokers } from '../../test/simulation/clusters/specs.ts';
 
 test('a cursor works once, and only eight summaries are kept or made at a time', () =>
   SimulatedCluster.run(singleBrokers(1), async ({ runtime }) => {

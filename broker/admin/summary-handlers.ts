@@ -5,8 +5,9 @@
  * Bounds: at most `READINGS_MAX` pages are built at once, and further requests are refused. At most
  * `READINGS_MAX` unfinished summaries are kept between pages, and the oldest is dropped first.
  */
+
+import type { Handlers } from '../../network/remoting/mod.ts';
 import { type brokerRequests, Failure } from '../../protocol/mod.ts';
-import type { Handlers } from '../../remoting/mod.ts';
 import { BoundedMap, type Clock, sleep } from '../../runtime/mod.ts';
 import { type SummaryParts, SummaryRows, type SummaryStep } from './summary-rows.ts';
 

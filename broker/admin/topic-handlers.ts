@@ -1,4 +1,6 @@
 /** Requests of operators and tools about topics. */
+
+import type { Handlers } from '../../network/remoting/mod.ts';
 import {
   groupList,
   type TopicConfig,
@@ -13,7 +15,6 @@ import {
   isSystemTopic,
   requireTopicName,
 } from '../../protocol/mod.ts';
-import type { Handlers } from '../../remoting/mod.ts';
 import type { Consumers } from '../clients/consumers.ts';
 import type { BrokerConfig } from '../config.ts';
 import { type LargeBodies, snapshotOf } from '../tables/files/large-bodies.ts';

@@ -1,6 +1,12 @@
 /** Handles the heartbeats of clients, requests for a group's members, and queue locks. */
 
 import {
+  type Handlers,
+  type NoteRefusal,
+  type Request,
+  TurnCache,
+} from '../../network/remoting/mod.ts';
+import {
   type ConsumerData,
   type ConsumerVersion,
   checkClientRequest,
@@ -16,7 +22,6 @@ import {
   retryTopic,
   UNIT_SUBSCRIPTION,
 } from '../../protocol/mod.ts';
-import { type Handlers, type NoteRefusal, type Request, TurnCache } from '../../remoting/mod.ts';
 import { type Clock, endOfTurn, type Timer } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { TableLimits } from '../security/limits.ts';

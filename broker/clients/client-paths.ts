@@ -1,5 +1,5 @@
 /** How clients of the group port reach this broker: directly, or through a slave. */
-import type { ServerConnection } from '../../remoting/mod.ts';
+import type { ServerConnection } from '../../network/remoting/mod.ts';
 import type { Member } from './consumers.ts';
 
 /**

@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { RemotingClient } from '../../network/remoting/mod.ts';
 import {
   consumerConnection,
   consumerIdList,
@@ -11,7 +12,6 @@ import {
   subscriptionGroupConfig,
 } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, type Command, type Int64, int64Of } from '../../protocol/mod.ts';
-import { RemotingClient } from '../../remoting/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
 import { BROKER_AT, pullHeader, sendHeader, withBroker } from '../../test/fakes/broker-world.ts';
 

@@ -2,9 +2,10 @@
  * The members of a group may be of two versions, which get different messages. Pulls, pops, commits and
  * rebalances ask this interface. Without a feature that divides groups, `oneVersion` answers.
  */
+
+import type { ServerConnection } from '../../network/remoting/mod.ts';
 import type { ConsumerVersion, VersionAhead } from '../../protocol/bodies/mod.ts';
 import type { WireFields } from '../../protocol/mod.ts';
-import type { ServerConnection } from '../../remoting/mod.ts';
 import type { QueueRead } from '../../store/mod.ts';
 import type { GroupQueue } from '../tables/offsets/group-queue.ts';
 import type { Topic } from '../tables/topics/topic.ts';

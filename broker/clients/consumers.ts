@@ -7,9 +7,9 @@
  * members must then rebalance.
  */
 
+import type { ServerConnection } from '../../network/remoting/mod.ts';
 import type { ConsumerData } from '../../protocol/bodies/mod.ts';
 import { CLIENT_ID, type WireFields } from '../../protocol/mod.ts';
-import type { ServerConnection } from '../../remoting/mod.ts';
 import { BoundedMap } from '../../runtime/mod.ts';
 import type { Subscription } from './subscription.ts';
 

@@ -1,6 +1,6 @@
 /** Heartbeats, the members of groups, and their locks of queues. */
 
-import { bufferBytesMaxOf } from '../../remoting/mod.ts';
+import { bufferBytesMaxOf } from '../../network/remoting/mod.ts';
 import type { Timer } from '../../runtime/mod.ts';
 import type { Sharing } from '../kernel/hooks.ts';
 import type { Kernel } from '../kernel/kernel.ts';

@@ -7,7 +7,7 @@
  * others do not use. The same fraction limits the number of a tenant's held requests.
  */
 
-import type { NoteRefusal } from '../../remoting/mod.ts';
+import type { NoteRefusal } from '../../network/remoting/mod.ts';
 import { type Address, formatAddress } from '../../runtime/mod.ts';
 import { type FindOwners, NO_LIMITS } from '../security/limits.ts';
 

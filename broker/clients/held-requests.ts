@@ -6,7 +6,7 @@
  * The number and the memory of held requests are limited. At the limit, the caller must answer at once.
  * Requests with the same deadline share a timer.
  */
-import type { ServerConnection } from '../../remoting/mod.ts';
+import type { ServerConnection } from '../../network/remoting/mod.ts';
 import type { Clock, Timer } from '../../runtime/mod.ts';
 import type { HeldMemory, Share } from './held-memory.ts';
 

@@ -2,8 +2,9 @@
  * Limits the memory that heartbeats can occupy with group members and subscriptions. If the limit is
  * exceeded, the broker drops all registrations of the connection that uses the most.
  */
+
+import type { NoteRefusal, ServerConnection } from '../../network/remoting/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
-import type { NoteRefusal, ServerConnection } from '../../remoting/mod.ts';
 import { Shares } from '../../runtime/mod.ts';
 import type { ConsumerGroup, Consumers, Member } from './consumers.ts';
 import type { Producers } from './producers.ts';

@@ -1,7 +1,7 @@
 /** The connected producers by group, for operators, replies and transaction checks. */
 
+import type { ServerConnection } from '../../network/remoting/mod.ts';
 import type { PropertyList, PropertyLookup } from '../../protocol/mod.ts';
-import type { ServerConnection } from '../../remoting/mod.ts';
 import { BoundedMap } from '../../runtime/mod.ts';
 import { connectionsOfClient } from './client-paths.ts';
 import type { Member } from './consumers.ts';

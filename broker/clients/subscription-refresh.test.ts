@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { answer, RemotingClient } from '../../network/remoting/mod.ts';
 import { brokerRequests, clientRequests } from '../../protocol/mod.ts';
-import { answer, RemotingClient } from '../../remoting/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
 import { BROKER_AT, pullHeader, sendHeader, withBroker } from '../../test/fakes/broker-world.ts';
 import { plantBug } from '../../test/fakes/planted-bug.ts';

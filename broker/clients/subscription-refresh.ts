@@ -8,9 +8,10 @@
  * The broker uses only the subscriptions to topics that the client has pulled, because only those have
  * passed the access check. At most one request is pending for each connection and existing group.
  */
+
+import type { ServerConnection } from '../../network/remoting/mod.ts';
 import { consumerRunningInfo } from '../../protocol/bodies/mod.ts';
 import { type Command, clientRequests, responseCodes } from '../../protocol/mod.ts';
-import type { ServerConnection } from '../../remoting/mod.ts';
 import { type Clock, NetworkError } from '../../runtime/mod.ts';
 import type { SubscriptionGroups } from '../tables/groups/subscription-groups.ts';
 import type { Consumers } from './consumers.ts';

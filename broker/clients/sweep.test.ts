@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { ServerConnection } from '../../remoting/mod.ts';
+import type { ServerConnection } from '../../network/remoting/mod.ts';
 import { Turns } from '../../test/fakes/turns.ts';
 import { QueueLocks } from '../tables/groups/queue-locks.ts';
 import { type ClientParts, watchClients } from './client-handlers.ts';

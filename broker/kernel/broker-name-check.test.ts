@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { brokerRequests, responseCodes } from '../../protocol/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { pull, TOPIC, withProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
-import type { Host } from '../../simulation/mod.ts';
 import { brokerConfig, pullHeader, sendHeader, withBroker } from '../../test/fakes/broker-world.ts';
+import { pull, TOPIC, withProxiedCluster } from '../../test/simulation/clusters/proxied-cluster.ts';
+import type { Host } from '../../test/simulation/mod.ts';
 import { startBroker } from '../main.ts';
 
 const { NOT_LEADER_FOR_QUEUE, QUERY_NOT_FOUND, SUCCESS } = responseCodes;

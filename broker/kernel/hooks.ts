@@ -3,15 +3,15 @@
  * has all hooks. The kernel calls them in the order of `../features.ts`, and knows no feature by name.
  */
 
-import type { TopicConfig } from '../../protocol/bodies/mod.ts';
-import type { brokerRequests, Handling } from '../../protocol/mod.ts';
 import type {
   FastHandler,
   Handlers,
   RemotingServer,
   Request,
   ServerConnection,
-} from '../../remoting/mod.ts';
+} from '../../network/remoting/mod.ts';
+import type { TopicConfig } from '../../protocol/bodies/mod.ts';
+import type { brokerRequests, Handling } from '../../protocol/mod.ts';
 import { assert, type Runtime } from '../../runtime/mod.ts';
 import type { StorePolicy } from '../../store/mod.ts';
 import type { ConsumerVersions } from '../clients/consumer-versions.ts';

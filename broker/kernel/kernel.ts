@@ -3,17 +3,22 @@
  * A part declares what it needs in its own interface, and gets the kernel or a part of it.
  */
 
-import { MetricsRegistry, meter, parseLabels, showInternalErrors } from '../../metrics/mod.ts';
-import { type Host, parseIp } from '../../protocol/mod.ts';
 import {
   bufferBytesMaxOf,
   type NoteRefusal,
   refusalsOf,
   type ServerParts,
-} from '../../remoting/mod.ts';
+} from '../../network/remoting/mod.ts';
+import { type Source, SpanExport } from '../../network/telemetry/mod.ts';
+import { type Host, parseIp } from '../../protocol/mod.ts';
+import {
+  MetricsRegistry,
+  meter,
+  parseLabels,
+  showInternalErrors,
+} from '../../runtime/metrics/mod.ts';
 import { type Address, type FairShares, formatAddress, type Runtime } from '../../runtime/mod.ts';
 import type { LogStore, MessageStore, RecordStore } from '../../store/mod.ts';
-import { type Source, SpanExport } from '../../telemetry/mod.ts';
 import { Consumers } from '../clients/consumers.ts';
 import { DeliveryCounts } from '../clients/delivery-counts.ts';
 import { HeldMemory } from '../clients/held-memory.ts';

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { loadConfig } from '../../config/mod.ts';
+import { RemotingClient } from '../../network/remoting/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
-import { RemotingClient } from '../../remoting/mod.ts';
+import { loadConfig } from '../../runtime/config/mod.ts';
 import { makeDurableFolder, type Runtime, sleep } from '../../runtime/mod.ts';
-import { nameServerProgram } from '../../simulation/clusters/servers.ts';
-import { type Host, Simulation } from '../../simulation/mod.ts';
 import { sendHeader } from '../../test/fakes/broker-world.ts';
 import { BACKED_UP, BackupWorld } from '../../test/s3/backup-world.ts';
+import { nameServerProgram } from '../../test/simulation/clusters/servers.ts';
+import { type Host, Simulation } from '../../test/simulation/mod.ts';
 import { brokerSchema } from '../config.ts';
 import { startBroker } from '../main.ts';
 import { fitLogFiles } from './log-file-size.ts';

@@ -6,6 +6,8 @@
  *
  * An earlier feature's step or intercept comes before a later one's.
  */
+
+import type { FastHandler } from '../../network/remoting/mod.ts';
 import {
   brokerRequests,
   EXACT_NAME_FIELD,
@@ -13,7 +15,6 @@ import {
   JAVA,
   versionName,
 } from '../../protocol/mod.ts';
-import type { FastHandler } from '../../remoting/mod.ts';
 import { assert } from '../../runtime/mod.ts';
 import { requirePrimarySite } from '../storing/role.ts';
 import type { AllHandlers, AnyHandler, AnyRequest, BrokerHandlers, Step } from './hooks.ts';

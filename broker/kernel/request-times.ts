@@ -2,7 +2,8 @@
  * How long requests take, from arrival to answer. Sends and pulls are answered after their handlers
  * have returned, so the code that answers them reports their times.
  */
-import type { HistogramSeries } from '../../metrics/mod.ts';
+
+import { type DispatchHooks, requestSeries, timeRequests } from '../../network/remoting/mod.ts';
 import {
   brokerRequests,
   type Handling,
@@ -10,7 +11,7 @@ import {
   isSystemTopic,
   responseCodes,
 } from '../../protocol/mod.ts';
-import { type DispatchHooks, requestSeries, timeRequests } from '../../remoting/mod.ts';
+import type { HistogramSeries } from '../../runtime/metrics/mod.ts';
 import type { BrokerMeter } from '../metrics.ts';
 import type { OnAnswered } from '../storing/acknowledgements.ts';
 

@@ -1,6 +1,5 @@
 /** The ports of a broker: its access check, its handlers, and the work at the end of each turn. */
-import { proxySendersOf } from '../../access/mod.ts';
-import { brokerRequests } from '../../protocol/mod.ts';
+import { proxySendersOf } from '../../network/access/mod.ts';
 import {
   BUFFER_BYTES_MIN,
   bufferBytesMaxOf,
@@ -12,7 +11,8 @@ import {
   type ServerParts,
   serverTlsOf,
   WaitingBodies,
-} from '../../remoting/mod.ts';
+} from '../../network/remoting/mod.ts';
+import { brokerRequests } from '../../protocol/mod.ts';
 import { type Address, assert } from '../../runtime/mod.ts';
 import { withAccounts } from '../security/tenants/shares.ts';
 import { AuditedReads } from '../security/users/audited-reads.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { simulated } from '../../simulation/mod.ts';
 import { brokerConfig } from '../../test/fakes/broker-world.ts';
+import { simulated } from '../../test/simulation/mod.ts';
 import { features } from '../features.ts';
 import { startBroker } from '../main.ts';
 import type { OpenFeature, Service, Stage } from './hooks.ts';

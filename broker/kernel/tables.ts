@@ -1,6 +1,7 @@
 /** The tables that every broker has. A feature declares its own in the same way. */
 
-import { ConfiguredUsers, ConnectionQuota } from '../../access/mod.ts';
+import { ConfiguredUsers, ConnectionQuota } from '../../network/access/mod.ts';
+import type { NoteRefusal } from '../../network/remoting/mod.ts';
 import {
   consumerOffsetTable,
   lockOwners,
@@ -10,7 +11,6 @@ import {
   topicQueueMappingTable,
 } from '../../protocol/bodies/mod.ts';
 import { isSystemGroup } from '../../protocol/mod.ts';
-import type { NoteRefusal } from '../../remoting/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import { type BrokerConfig, hasElections } from '../config.ts';

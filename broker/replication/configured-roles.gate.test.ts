@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { RemotingClient } from '../../network/remoting/mod.ts';
 import { haRuntimeInfo } from '../../protocol/bodies/mod.ts';
 import {
   brokerRequests,
@@ -6,11 +7,10 @@ import {
   decodeRecords,
   type RequestHeader,
 } from '../../protocol/mod.ts';
-import { RemotingClient } from '../../remoting/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
-import { nameServerProgram } from '../../simulation/clusters/servers.ts';
-import { simulated } from '../../simulation/mod.ts';
 import { brokerConfig, pullHeader, sendHeader } from '../../test/fakes/broker-world.ts';
+import { nameServerProgram } from '../../test/simulation/clusters/servers.ts';
+import { simulated } from '../../test/simulation/mod.ts';
 import { COMPACTING, put, readKeys, rollLog, setTopic } from '../../test/stores/compacted-world.ts';
 import { type Broker, startBroker } from '../mod.ts';
 

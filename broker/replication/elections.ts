@@ -2,8 +2,9 @@
  * The part that chooses the master: `configured-roles.ts`, `controllers/elections.ts` or
  * `dledger/elections.ts`. It passes election results and ticks to the driver.
  */
+
+import type { Handlers, RemotingServer, ServerParts } from '../../network/remoting/mod.ts';
 import type { brokerRequests } from '../../protocol/mod.ts';
-import type { Handlers, RemotingServer, ServerParts } from '../../remoting/mod.ts';
 import type { LogLoss } from '../clients/lost-offsets/loss-watch.ts';
 import type { ElectionResult, Facts } from './core-events.ts';
 import type { diskCounter, Others } from './other-members.ts';

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { readText, replaceFile } from '../../runtime/mod.ts';
-import { simulated } from '../../simulation/mod.ts';
+import { simulated } from '../../test/simulation/mod.ts';
 import { commonEnd, type Epoch, Epochs } from './epochs.ts';
 
 const PATH = '/data/epochFileCheckpoint';

@@ -3,9 +3,10 @@
  * connection, the slave compares the two logs and does what `log-fit.ts` decides. Then it fetches the
  * data that the master's log no longer has.
  */
+
+import { RemoteRefusal, type RemotingClient } from '../../network/remoting/mod.ts';
 import type { LogState } from '../../protocol/mod.ts';
 import { brokerRequests, responseCodes } from '../../protocol/mod.ts';
-import { RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';
 import {
   type Address,
   assert,

@@ -1,6 +1,7 @@
 /** Code shared by both ends of a replication connection. */
+
+import { RemoteRefusal } from '../../network/remoting/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
-import { RemoteRefusal } from '../../remoting/mod.ts';
 import { type Address, DiskError, NetworkError, type Runtime } from '../../runtime/mod.ts';
 import { type ReplicaStore, type SearchStore, StoreError } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';

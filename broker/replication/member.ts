@@ -1,5 +1,5 @@
 /** The parts that every broker of a group has, whoever chooses its role. Only this folder sees them. */
-import { RemotingClient, withinGroup } from '../../remoting/mod.ts';
+import { RemotingClient, withinGroup } from '../../network/remoting/mod.ts';
 import type { Address } from '../../runtime/mod.ts';
 import type { BrokerRole } from '../storing/role.ts';
 import { ReplicaCore } from './core.ts';

@@ -1,5 +1,5 @@
 /** Options of replication, and of groups whose master is elected by controllers. */
-import { addresses, bytes, flag, integer, port, text } from '../../config/mod.ts';
+import { addresses, bytes, flag, integer, port, text } from '../../runtime/config/mod.ts';
 import { BY_GROUP_SIZE, impliedInSyncReplicas } from '../storing/implied-copies.ts';
 
 const INT_MAX = 2 ** 31 - 1;

@@ -1,7 +1,8 @@
 /** Asks the other brokers of the group about their logs and disks. */
+
+import { RemoteRefusal, type RemotingClient } from '../../network/remoting/mod.ts';
 import { kvTable } from '../../protocol/bodies/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
-import { RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';
 import { type Address, NetworkError, SampledWarning, sleep } from '../../runtime/mod.ts';
 import type { LinkParts } from './link.ts';
 

@@ -1,9 +1,9 @@
 /** The batches of replicas in simulated groups, where every packet takes the same time. */
 import { expect, test } from 'vitest';
-import { ASYNC } from '../../simulation/life/cluster.ts';
-import type { Host } from '../../simulation/mod.ts';
 import { DledgerWorld } from '../../test/fakes/dledger-world.ts';
 import { Group } from '../../test/fakes/group-world.ts';
+import { ASYNC } from '../../test/simulation/life/cluster.ts';
+import type { Host } from '../../test/simulation/mod.ts';
 import { REPLICA_PACE, STEADY_MS } from './pacing.ts';
 
 type World = DledgerWorld | Group;

@@ -6,7 +6,13 @@
  * one connection. RocketMQ supports neither, and a RocketMQ master would mistake a TLS handshake for an
  * offset. So a replica uses only what its master has offered.
  */
-import { clientTlsOf, overTls, plainOf, serverTlsOf, serveTls } from '../../remoting/mod.ts';
+import {
+  clientTlsOf,
+  overTls,
+  plainOf,
+  serverTlsOf,
+  serveTls,
+} from '../../network/remoting/mod.ts';
 import {
   type Address,
   BoundedMap,

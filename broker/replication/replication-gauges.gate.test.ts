@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import type { MetricsRegistry } from '../../metrics/mod.ts';
-import type { Host } from '../../simulation/mod.ts';
+import type { MetricsRegistry } from '../../runtime/metrics/mod.ts';
 import { withBroker } from '../../test/fakes/broker-world.ts';
 import { Group } from '../../test/fakes/group-world.ts';
+import type { Host } from '../../test/simulation/mod.ts';
 
 /** The values of the gauges that have one, by their names without `gantry_`. */
 function gaugesOf(registry: MetricsRegistry | undefined): Record<string, number> {

@@ -1,13 +1,8 @@
 import { expect, test } from 'vitest';
+import { RemotingClient } from '../../network/remoting/mod.ts';
 import { haRuntimeInfo } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, decodeRecords, responseCodes } from '../../protocol/mod.ts';
-import { RemotingClient } from '../../remoting/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { STORE } from '../../simulation/clusters/servers.ts';
-import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
-import { NAME_SERVER, singleBroker } from '../../simulation/clusters/specs.ts';
-import { topicOf } from '../../simulation/life/group-client.ts';
-import { type Host } from '../../simulation/mod.ts';
 import {
   type BrokerWorld,
   brokerConfig,
@@ -15,6 +10,11 @@ import {
   sendHeader,
   withBroker,
 } from '../../test/fakes/broker-world.ts';
+import { STORE } from '../../test/simulation/clusters/servers.ts';
+import { SimulatedCluster } from '../../test/simulation/clusters/simulated-cluster.ts';
+import { NAME_SERVER, singleBroker } from '../../test/simulation/clusters/specs.ts';
+import { topicOf } from '../../test/simulation/life/group-client.ts';
+import { type Host } from '../../test/simulation/mod.ts';
 import { startBroker } from '../main.ts';
 
 const SLAVE = '127.0.0.1:11011';

@@ -1,6 +1,7 @@
 /** What a broker remembers about two sites, and what it tells its replicas about them. */
-import { ConfigError } from '../../config/mod.ts';
+
 import { generationOf } from '../../protocol/bodies/mod.ts';
+import { ConfigError } from '../../runtime/config/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { Prepared } from './comparison/log-fit.ts';
 import type { ReplicaState } from './state/replica-state.ts';

@@ -2,8 +2,9 @@
  * Where a follower gets its log: from the master of its group or, as the elected broker of a standby,
  * from the other site. An `Upstream` has all that differs between the two.
  */
+
+import { RemotingClient, withinGroup } from '../../network/remoting/mod.ts';
 import { generationOf } from '../../protocol/bodies/mod.ts';
-import { RemotingClient, withinGroup } from '../../remoting/mod.ts';
 import type { Address, Connection, ConnectionEvents } from '../../runtime/mod.ts';
 import type { MasterLog, Prepared } from './comparison/log-fit.ts';
 import { isOtherLog } from './comparison/other-log.ts';

@@ -1,6 +1,7 @@
 /** The client's address in the format of records. It is computed once per connection. */
+
+import type { ServerConnection } from '../../network/remoting/mod.ts';
 import { type Host, parseIp } from '../../protocol/mod.ts';
-import type { ServerConnection } from '../../remoting/mod.ts';
 import type { Append } from '../../store/mod.ts';
 
 interface BornHost {

@@ -5,6 +5,8 @@
  * Like `fast-send.ts`, it either stores and acknowledges a batch exactly as `send-batch.ts` would,
  * or stores nothing and returns false.
  */
+
+import type { FastHandler } from '../../network/remoting/mod.ts';
 import {
   BatchCursor,
   copyUnescaped,
@@ -15,7 +17,6 @@ import {
   PropertyList,
   SYS_FLAG,
 } from '../../protocol/mod.ts';
-import type { FastHandler } from '../../remoting/mod.ts';
 import type { Append, LogOffset } from '../../store/mod.ts';
 import type { Topic } from '../tables/topics/topic.ts';
 import { keepIfNew, readPlainSend, type SendParts } from './fast-send.ts';

@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { RemotingClient } from '../../network/remoting/mod.ts';
 import {
   brokerRequests,
   decodeRecords,
@@ -13,9 +14,7 @@ import {
   type Serialization,
   TIMER_TOPIC,
 } from '../../protocol/mod.ts';
-import { RemotingClient } from '../../remoting/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { pullOf, topicOf } from '../../simulation/life/group-client.ts';
 import {
   BROKER_AT,
   type BrokerWorld,
@@ -23,6 +22,7 @@ import {
   withBroker,
 } from '../../test/fakes/broker-world.ts';
 import { runsOf } from '../../test/levels/level.ts';
+import { pullOf, topicOf } from '../../test/simulation/life/group-client.ts';
 
 const { SEND_BATCH_MESSAGE, SEND_MESSAGE_V2, PULL_MESSAGE } = brokerRequests;
 

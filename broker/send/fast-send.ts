@@ -10,6 +10,7 @@
  * Delayed, transactional and priority messages take this path too, but allocate a few small objects.
  */
 
+import type { FastHandler, ServerConnection } from '../../network/remoting/mod.ts';
 import {
   Failure,
   HALF_TOPIC,
@@ -22,7 +23,6 @@ import {
   SENT_PROPERTIES_BYTES_MAX,
   SYS_FLAG,
 } from '../../protocol/mod.ts';
-import type { FastHandler, ServerConnection } from '../../remoting/mod.ts';
 import type { Append, RetentionStore } from '../../store/mod.ts';
 import type { Producers } from '../clients/producers.ts';
 import type { SendLimits } from '../security/limits.ts';

@@ -1,5 +1,6 @@
 /** Whatever fails in a group with elections, a refused send states its fate, and states it truly. */
 import { expect, test } from 'vitest';
+import { type Outgoing, RemotingClient } from '../../network/remoting/mod.ts';
 import {
   brokerRequests,
   encodeBatch,
@@ -9,16 +10,15 @@ import {
   PROPERTY,
   SYS_FLAG,
 } from '../../protocol/mod.ts';
-import { type Outgoing, RemotingClient } from '../../remoting/mod.ts';
 import { NetworkError, type Runtime, sleep } from '../../runtime/mod.ts';
-import { SMALL_FILES } from '../../simulation/clusters/servers.ts';
-import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
-import { isExpected } from '../../simulation/faults/expected-exits.ts';
-import { injectFaults } from '../../simulation/faults/fault-injector.ts';
-import type { Host } from '../../simulation/mod.ts';
-import { replay, seeds } from '../../simulation/seeds.ts';
 import { serversOf } from '../../test/cluster/running-cluster.ts';
 import { sendHeader } from '../../test/fakes/broker-world.ts';
+import { SMALL_FILES } from '../../test/simulation/clusters/servers.ts';
+import { SimulatedCluster } from '../../test/simulation/clusters/simulated-cluster.ts';
+import { isExpected } from '../../test/simulation/faults/expected-exits.ts';
+import { injectFaults } from '../../test/simulation/faults/fault-injector.ts';
+import type { Host } from '../../test/simulation/mod.ts';
+import { replay, seeds } from '../../test/simulation/seeds.ts';
 
 type Header = Parameters<typeof sendHeader>[0];
 

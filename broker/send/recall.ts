@@ -5,6 +5,7 @@
  * A recall has two formats, and each release of RocketMQ reads only one of them. So both are stored.
  */
 
+import { type Handlers, NO_ANSWER, type Request } from '../../network/remoting/mod.ts';
 import {
   type brokerRequests,
   decodeHandle,
@@ -18,7 +19,6 @@ import {
   recallKey,
   TIMER_TOPIC,
 } from '../../protocol/mod.ts';
-import { type Handlers, NO_ANSWER, type Request } from '../../remoting/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import type { RetentionStore, SearchStore } from '../../store/mod.ts';
 import { requirePutOk } from '../storing/append-failures.ts';

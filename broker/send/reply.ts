@@ -2,6 +2,8 @@
  * Replies of the request-reply pattern. A reply is sent to the waiting client over its connection
  * to this broker, and also stored so that it can be looked up later.
  */
+
+import type { Handlers, Request } from '../../network/remoting/mod.ts';
 import {
   type brokerRequests,
   clientRequests,
@@ -11,7 +13,6 @@ import {
   responseCodes,
   WHOLE_BATCH,
 } from '../../protocol/mod.ts';
-import type { Handlers, Request } from '../../remoting/mod.ts';
 import { type Clock, DiskError, formatAddress, NetworkError } from '../../runtime/mod.ts';
 import type { Producers } from '../clients/producers.ts';
 import { sentBytes } from '../security/quotas/rate-quotas.ts';

@@ -1,11 +1,11 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import type { ServerConnection } from '../../network/remoting/mod.ts';
 import { encodeBatch, Failure } from '../../protocol/mod.ts';
-import type { ServerConnection } from '../../remoting/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
-import { Simulation } from '../../simulation/mod.ts';
 import { brokerConfig, sendHeader } from '../../test/fakes/broker-world.ts';
 import { byLevel } from '../../test/levels/level.ts';
+import { Simulation } from '../../test/simulation/mod.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { handlersOf } from '../kernel/pipeline.ts';
 import { openBroker } from '../main.ts';

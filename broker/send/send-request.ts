@@ -1,5 +1,6 @@
 /** Shared by all slow paths of sending: their dependencies, and how they fill the store's input. */
 
+import type { Request } from '../../network/remoting/mod.ts';
 import {
   type brokerRequests,
   formatProperty,
@@ -7,7 +8,6 @@ import {
   PROPERTY,
   SYS_FLAG,
 } from '../../protocol/mod.ts';
-import type { Request } from '../../remoting/mod.ts';
 import type { Random } from '../../runtime/mod.ts';
 import type { BrokerMeter } from '../metrics.ts';
 import type { BrokerRole } from '../storing/role.ts';

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { decodeRecords, encodeBatch, messagesIn, WHOLE_BATCH } from '../../protocol/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { topicOf } from '../../simulation/life/group-client.ts';
 import {
   type BrokerWorld,
   pullHeader,
   sendHeader,
   withBroker,
 } from '../../test/fakes/broker-world.ts';
+import { topicOf } from '../../test/simulation/life/group-client.ts';
 
 const topic = 'batches';
 

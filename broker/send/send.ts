@@ -4,6 +4,7 @@
  * fast path in `fast-send.ts` and never get here.
  */
 
+import { type Answer, type Handlers, NO_ANSWER } from '../../network/remoting/mod.ts';
 import {
   type brokerRequests,
   countBatch,
@@ -22,7 +23,6 @@ import {
   SYS_FLAG,
   UNIT_SUBSCRIPTION,
 } from '../../protocol/mod.ts';
-import { type Answer, type Handlers, NO_ANSWER } from '../../remoting/mod.ts';
 import { DiskError, formatAddress } from '../../runtime/mod.ts';
 import { sentBytes } from '../security/quotas/rate-quotas.ts';
 import { FAQ, requireSent } from '../storing/append-failures.ts';

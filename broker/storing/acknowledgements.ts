@@ -7,6 +7,8 @@
  * The fate in a timeout or refusal is always unknown: a replica or a half-written file may have the record.
  * The ring buffer does not grow: when it is full, a send is refused as busy before anything is stored.
  */
+
+import type { ServerConnection } from '../../network/remoting/mod.ts';
 import {
   ANSWER_FLAG,
   type Command,
@@ -21,7 +23,6 @@ import {
   ViewCache,
   viewOf,
 } from '../../protocol/mod.ts';
-import type { ServerConnection } from '../../remoting/mod.ts';
 import { assert, type Clock } from '../../runtime/mod.ts';
 import { KEY_BYTES_MAX, type SendAnswer, type Sent } from './send-answer.ts';
 import type { SendTimes } from './send-times.ts';

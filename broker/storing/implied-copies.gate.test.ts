@@ -1,12 +1,12 @@
 /** What a role or the size of a group implies, with no further setting. */
 import { expect, test } from 'vitest';
+import { RemotingClient } from '../../network/remoting/mod.ts';
 import { controllerRequests, responseCodes } from '../../protocol/mod.ts';
-import { RemotingClient } from '../../remoting/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { GROUP } from '../../simulation/life/cluster.ts';
-import type { Host } from '../../simulation/mod.ts';
 import { brokerConfig, sendHeader, withBroker } from '../../test/fakes/broker-world.ts';
 import { Group } from '../../test/fakes/group-world.ts';
+import { GROUP } from '../../test/simulation/life/cluster.ts';
+import type { Host } from '../../test/simulation/mod.ts';
 import { startBroker } from '../main.ts';
 
 const SLAVE = ['brokerRole=SLAVE', 'brokerId=1', 'listenPort=11011', 'storePathRootDir=/slave'];

@@ -8,7 +8,7 @@
  *   store saves the size that was reached, so the need survives restarts and elections. It falls only
  *   when a person removes brokers from the controllers. Two brokers need one, or they could not fail over.
  */
-import type { DefaultInputs, Derived } from '../../config/mod.ts';
+import type { DefaultInputs, Derived } from '../../runtime/config/mod.ts';
 
 /** The value of `minInSyncReplicas` that leaves the number to the size of the group. */
 export const BY_GROUP_SIZE = 0;

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
+import { RemotingClient } from '../../network/remoting/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
-import { RemotingClient } from '../../remoting/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { simulated } from '../../simulation/mod.ts';
 import type { AppendStore, LogOffset } from '../../store/mod.ts';
 import { BROKER_AT, sendHeader, withBroker } from '../../test/fakes/broker-world.ts';
+import { simulated } from '../../test/simulation/mod.ts';
 import { Intake, WAITING_MAX } from './intake.ts';
 import { SendAnswer } from './send-answer.ts';
 import { SendCounts } from './send-counts.ts';

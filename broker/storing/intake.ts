@@ -7,8 +7,8 @@
  * not wait for them.
  */
 
+import type { ServerConnection } from '../../network/remoting/mod.ts';
 import { type Command, Failure, skipPlainWords, ViewCache } from '../../protocol/mod.ts';
-import type { ServerConnection } from '../../remoting/mod.ts';
 import { assert, type Clock, type Timer } from '../../runtime/mod.ts';
 import {
   Append,

@@ -5,8 +5,9 @@
  * As in RocketMQ, a half, delayed or timed message is counted in the system topic in which it waits. A
  * delayed message is counted again when it arrives in its own topic.
  */
-import { HistogramSeries } from '../../metrics/mod.ts';
+
 import { findAwaited, isDerivedTopic, isSystemTopic } from '../../protocol/mod.ts';
+import { HistogramSeries } from '../../runtime/metrics/mod.ts';
 import type { BrokerMeter } from '../metrics.ts';
 import type { Arrival } from './send-counts.ts';
 

@@ -5,6 +5,8 @@
  * The span of an appended record ends when the record has the durability that its sender asked for. If
  * more than `OPEN_MAX` spans are open, all of them end with an error.
  */
+
+import type { Attributes, Span, SpanExport } from '../../network/telemetry/mod.ts';
 import {
   BatchCursor,
   type DecodedRecord,
@@ -25,7 +27,6 @@ import {
 } from '../../protocol/mod.ts';
 import type { Address, Clock } from '../../runtime/mod.ts';
 import type { Append, Appended, QueueRead } from '../../store/mod.ts';
-import type { Attributes, Span, SpanExport } from '../../telemetry/mod.ts';
 import { type TracedRecord, TracedRecords } from './traced-records.ts';
 
 const OPEN_MAX = 32_768;

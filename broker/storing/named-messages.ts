@@ -6,8 +6,9 @@
  * step as the request's work. An unknown user fails the first check, and so cannot make the broker load
  * anything.
  */
+
+import type { ServerConnection, ServerParts } from '../../network/remoting/mod.ts';
 import { type Command, Failure } from '../../protocol/mod.ts';
-import type { ServerConnection, ServerParts } from '../../remoting/mod.ts';
 import type { LogStore, RecordStore } from '../../store/mod.ts';
 import type { FindArchive } from './archive.ts';
 

@@ -9,7 +9,7 @@ import {
   paths,
   shareOptions,
   text,
-} from '../../config/mod.ts';
+} from '../../runtime/config/mod.ts';
 import { impliedFlush } from './implied-copies.ts';
 
 const INT_MAX = 2 ** 31 - 1;

@@ -1,5 +1,5 @@
 /** Counts stored messages, for metrics and admin tools. Each message costs only a few additions. */
-import type { HistogramSeries } from '../../metrics/mod.ts';
+import type { HistogramSeries } from '../../runtime/metrics/mod.ts';
 import type { Topic } from '../tables/topics/topic.ts';
 
 export type Arrival = 'plain' | 'sharded' | 'delayed';

@@ -4,7 +4,7 @@
  *
  * Each hook runs once per turn, not per message. The hooks of one step must not rely on their order.
  */
-import type { EndingTurn } from '../../remoting/mod.ts';
+import type { EndingTurn } from '../../network/remoting/mod.ts';
 import type { AppendStore, LogStore } from '../../store/mod.ts';
 import type { Intake } from './intake.ts';
 

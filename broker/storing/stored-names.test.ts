@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { loadConfig } from '../../config/mod.ts';
-import { simulated } from '../../simulation/mod.ts';
+import { loadConfig } from '../../runtime/config/mod.ts';
+import { simulated } from '../../test/simulation/mod.ts';
 import { brokerSchema } from '../config.ts';
 import { startBroker } from '../main.ts';
 import { withStoredNames } from './stored-names.ts';

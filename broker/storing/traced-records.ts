@@ -4,7 +4,7 @@
  *
  * It holds up to `RECORDS_MAX` records of about 400 bytes each; then the older half is forgotten.
  */
-import type { TracedMessage } from '../../telemetry/mod.ts';
+import type { TracedMessage } from '../../network/telemetry/mod.ts';
 
 /** At the default span rate limit, this is enough for at least half a minute. */
 const RECORDS_MAX = 32_768;

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type { LoadResult } from '../../admin/mod.ts';
 import { Admin } from '../../client/mod.ts';
-import { BROKER_A, NAME_SERVER } from '../../simulation/clusters/specs.ts';
 import { type AdminWorld, withAdminWorld } from '../../test/fakes/admin-world.ts';
+import { BROKER_A, NAME_SERVER } from '../../test/simulation/clusters/specs.ts';
 import { bench } from './bench.ts';
 
 const agree = () => Promise.resolve();

@@ -1,6 +1,6 @@
 /** `gantry bench`: measures the rate and the latency of a running cluster. */
 import { type LoadResult, runLoad, STAMP_BYTES } from '../../admin/mod.ts';
-import { CommandError } from '../../command/mod.ts';
+import { CommandError } from '../../runtime/command/mod.ts';
 import { showText } from '../../runtime/mod.ts';
 import { jsonText, table } from '../table.ts';
 import type { Consent } from './command-table.ts';

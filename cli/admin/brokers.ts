@@ -2,7 +2,7 @@
 import * as admin from '../../admin/mod.ts';
 import type { Columns } from '../../admin/operations/mod.ts';
 import type { Replication } from '../../client/mod.ts';
-import { CommandError } from '../../command/mod.ts';
+import { CommandError } from '../../runtime/command/mod.ts';
 import { jsonText, rowsText } from '../table.ts';
 import { assignment } from './arguments.ts';
 import { argumentOf, type CommandTable, command, FROM_OPERATION, word } from './command-table.ts';

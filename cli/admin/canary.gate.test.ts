@@ -5,12 +5,6 @@ import * as admin from '../../admin/mod.ts';
 import { Consumer, DirectAdmin, Producer } from '../../client/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
-import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
-import {
-  BROKER_B,
-  NAME_SERVER as nameServers,
-  singleBrokers,
-} from '../../simulation/clusters/specs.ts';
 import { FakeInvocation } from '../../test/fakes/invocation.ts';
 import {
   createGroup,
@@ -19,6 +13,12 @@ import {
   startCanary,
   updateGroup,
 } from '../../test/fakes/operation-commands.ts';
+import { SimulatedCluster } from '../../test/simulation/clusters/simulated-cluster.ts';
+import {
+  BROKER_B,
+  NAME_SERVER as nameServers,
+  singleBrokers,
+} from '../../test/simulation/clusters/specs.ts';
 import type { OutputForm } from '../output.ts';
 import { showCanary } from './groups.ts';
 

@@ -2,12 +2,12 @@
 
 import { describe, expect, test } from 'vitest';
 import { consumeStats, kvTable } from '../../protocol/bodies/mod.ts';
-import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
-import { NAME_SERVER, singleBrokers } from '../../simulation/clusters/specs.ts';
 import type { ClusterSpec } from '../../test/cluster/spec.ts';
 import { type TopicT, withTopic } from '../../test/fakes/client/topic-t.ts';
 import { FakeInvocation } from '../../test/fakes/invocation.ts';
 import { createTopic, deleteTopic } from '../../test/fakes/operation-commands.ts';
+import { SimulatedCluster } from '../../test/simulation/clusters/simulated-cluster.ts';
+import { NAME_SERVER, singleBrokers } from '../../test/simulation/clusters/specs.ts';
 import type { OutputForm } from '../output.ts';
 import { changeConfig, listCluster, showBrokers, showConfig } from './brokers.ts';
 import { showProgress } from './groups.ts';

@@ -4,7 +4,7 @@
  * has `--watch`.
  */
 import { type Command, Option } from 'commander';
-import { DEFAULT_STATE } from '../../command/mod.ts';
+import { DEFAULT_STATE } from '../../runtime/command/mod.ts';
 import { assert } from '../../runtime/mod.ts';
 import { needs } from '../needed-option.ts';
 import { secondsMs } from './arguments.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { AdminError } from '../../admin/mod.ts';
-import { simulated } from '../../simulation/mod.ts';
 import { FakeInvocation } from '../../test/fakes/invocation.ts';
+import { simulated } from '../../test/simulation/mod.ts';
 import { withConnection } from './connection.ts';
 
 test.each([

@@ -1,6 +1,6 @@
 /** Connects a command to the cluster, and turns the errors of `admin/` into exit codes and advice. */
 import { AdminError, type AdminErrorCode, type Connection, connect } from '../../admin/mod.ts';
-import { CommandError, type ExitName } from '../../command/mod.ts';
+import { CommandError, type ExitName } from '../../runtime/command/mod.ts';
 import type { Invocation } from './invocation.ts';
 
 /** Text that is appended to the message of an error. */

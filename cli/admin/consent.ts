@@ -1,6 +1,6 @@
 /** Asks for confirmation before something that cannot be undone. */
 import { createInterface } from 'node:readline/promises';
-import { CommandError } from '../../command/mod.ts';
+import { CommandError } from '../../runtime/command/mod.ts';
 
 export async function requireConsent(what: string): Promise<void> {
   if (!process.stdin.isTTY) {

@@ -1,7 +1,7 @@
 /** `gantry admin dead-letter …`. */
 import * as admin from '../../admin/mod.ts';
 import { type Columns, showYesOrNo } from '../../admin/operations/mod.ts';
-import { CommandError } from '../../command/mod.ts';
+import { CommandError } from '../../runtime/command/mod.ts';
 import { showText } from '../../runtime/mod.ts';
 import { DEFAULT_ROWS, RowStream, rowsText } from '../table.ts';
 import { timeArgument, wholeNumber } from './arguments.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { Admin } from '../../client/mod.ts';
-import { BROKER_A, NAME_SERVER } from '../../simulation/clusters/specs.ts';
 import { withAdminWorld } from '../../test/fakes/admin-world.ts';
 import { FakeInvocation } from '../../test/fakes/invocation.ts';
+import { BROKER_A, NAME_SERVER } from '../../test/simulation/clusters/specs.ts';
 import { doctor } from './doctor.ts';
 
 test('prints the findings, and fails only if one is critical', () =>

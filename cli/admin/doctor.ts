@@ -1,6 +1,6 @@
 /** `gantry doctor`: surveys a cluster once, and prints what is wrong with it. */
 import { findProblems, Surveyor } from '../../admin/mod.ts';
-import { CommandError } from '../../command/mod.ts';
+import { CommandError } from '../../runtime/command/mod.ts';
 import { showLines } from '../output.ts';
 import { withConnection } from './connection.ts';
 import type { Invocation } from './invocation.ts';

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { CommandError } from '../../command/mod.ts';
 import type { PodLine } from '../../local/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
+import { CommandError } from '../../runtime/command/mod.ts';
 import { AssertionError, NetworkError } from '../../runtime/mod.ts';
-import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
-import { NAME_SERVER, singleBrokers } from '../../simulation/clusters/specs.ts';
 import { withAdminWorld } from '../../test/fakes/admin-world.ts';
+import { SimulatedCluster } from '../../test/simulation/clusters/simulated-cluster.ts';
+import { NAME_SERVER, singleBrokers } from '../../test/simulation/clusters/specs.ts';
 import { absentOf, doubtNotFound, explained, findAbsence, findNearTopic } from './error-advice.ts';
 
 const one = { addresses: ['127.0.0.1:9876'], remedy: 'Do this' };

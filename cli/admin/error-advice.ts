@@ -4,9 +4,9 @@
  */
 import { connect, findSimilarTopic, isTopicMissing } from '../../admin/mod.ts';
 import { Admin, RemoteRefusal, UnconfirmedSend } from '../../client/mod.ts';
-import { CommandError, type ExitName, type HintCluster, hint } from '../../command/mod.ts';
 import { type ClusterStatus, clustersOf, findSupervisor } from '../../local/mod.ts';
 import { Failure, type FailureName } from '../../protocol/mod.ts';
+import { CommandError, type ExitName, type HintCluster, hint } from '../../runtime/command/mod.ts';
 import { NetworkError, type Runtime } from '../../runtime/mod.ts';
 import type { NameServerChoice } from './name-server-choice.ts';
 

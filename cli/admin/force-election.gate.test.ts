@@ -1,10 +1,10 @@
 /** The command against a simulated group that has lost both brokers with its last messages. */
 import { expect, test } from 'vitest';
 import { type Connection, previewForcedElection } from '../../admin/mod.ts';
-import { Cluster, GROUP } from '../../simulation/life/cluster.ts';
-import { GroupClient } from '../../simulation/life/group-client.ts';
-import type { Host } from '../../simulation/mod.ts';
 import { runCommand } from '../../test/fakes/operation-commands.ts';
+import { Cluster, GROUP } from '../../test/simulation/life/cluster.ts';
+import { GroupClient } from '../../test/simulation/life/group-client.ts';
+import type { Host } from '../../test/simulation/mod.ts';
 import type { Invocation } from './invocation.ts';
 
 async function groupWithoutMaster() {

@@ -2,8 +2,6 @@
 import { describe, expect, test } from 'vitest';
 import { Consumer, Producer } from '../../client/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
-import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
-import { NAME_SERVER as nameServers, singleBrokers } from '../../simulation/clusters/specs.ts';
 import { FakeInvocation } from '../../test/fakes/invocation.ts';
 import {
   createGroup,
@@ -12,6 +10,8 @@ import {
   resetGroup,
   updateGroup,
 } from '../../test/fakes/operation-commands.ts';
+import { SimulatedCluster } from '../../test/simulation/clusters/simulated-cluster.ts';
+import { NAME_SERVER as nameServers, singleBrokers } from '../../test/simulation/clusters/specs.ts';
 import type { OutputForm } from '../output.ts';
 import { describeGroup, listGroups } from './groups.ts';
 import { consume } from './messages/consume.ts';

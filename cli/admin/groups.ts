@@ -2,8 +2,8 @@
 import * as admin from '../../admin/mod.ts';
 import { type Columns, canaryColumns, groupColumnsOf } from '../../admin/operations/mod.ts';
 import type { GroupMember } from '../../client/mod.ts';
-import { CommandError } from '../../command/mod.ts';
 import { CONSUMER_VERSIONS } from '../../protocol/bodies/mod.ts';
+import { CommandError } from '../../runtime/command/mod.ts';
 import { showText } from '../../runtime/mod.ts';
 import { jsonText, rowsText, table } from '../table.ts';
 import {

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { isTopicMissing } from '../../admin/mod.ts';
 import { withCredentials, withTls } from '../../client/mod.ts';
-import { CommandError, calledAs, explain } from '../../command/mod.ts';
 import { clustersOf, type Security } from '../../local/mod.ts';
+import { CommandError, calledAs, explain } from '../../runtime/command/mod.ts';
 import {
   type Facts,
   type Log,

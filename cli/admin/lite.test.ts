@@ -3,10 +3,10 @@
 import { expect, test } from 'vitest';
 import * as admin from '../../admin/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import type { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
-import { BROKER_A, BROKER_B, NAME_SERVER } from '../../simulation/clusters/specs.ts';
 import { type AdminWorld, joinIdleMember, withAdminWorld } from '../../test/fakes/admin-world.ts';
 import { createGroup, createTopic } from '../../test/fakes/operation-commands.ts';
+import type { SimulatedCluster } from '../../test/simulation/clusters/simulated-cluster.ts';
+import { BROKER_A, BROKER_B, NAME_SERVER } from '../../test/simulation/clusters/specs.ts';
 import { listGroups, showProgress } from './groups.ts';
 import { showClient, showLag, showLiteTopic, showParent } from './lite.ts';
 

@@ -2,8 +2,8 @@
 import * as admin from '../../admin/mod.ts';
 import { showYesOrNo } from '../../admin/operations/mod.ts';
 import type { LiteLagQuery } from '../../client/mod.ts';
-import { CommandError } from '../../command/mod.ts';
 import { MASTER_ID } from '../../protocol/mod.ts';
+import { CommandError } from '../../runtime/command/mod.ts';
 import { DEFAULT_ROWS, jsonText, rowsText } from '../table.ts';
 import { wholeNumber } from './arguments.ts';
 import { argument, type CommandTable, command, option, word } from './command-table.ts';

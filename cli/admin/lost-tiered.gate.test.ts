@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { expect, test } from 'vitest';
 import { kvTable } from '../../protocol/bodies/mod.ts';
-import { STORE } from '../../simulation/clusters/servers.ts';
 import { type SitePair, startSites } from '../../test/fakes/site-pair.ts';
 import { fill, readNames, TIERED_SITE, waitUntilTiered } from '../../test/fakes/tiered-sites.ts';
+import { STORE } from '../../test/simulation/clusters/servers.ts';
 import { idOf, keyLine } from '../../test/stores/keys.ts';
 import type { Invocation } from './invocation.ts';
 import { listLostMessages, resendLost, showLost } from './sites.ts';

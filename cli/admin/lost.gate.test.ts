@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { expect, test } from 'vitest';
-import { STORE } from '../../simulation/clusters/servers.ts';
 import { type PairOptions, startSites } from '../../test/fakes/site-pair.ts';
+import { STORE } from '../../test/simulation/clusters/servers.ts';
 import type { Invocation } from './invocation.ts';
 import { discardLost, listLostMessages, resendLost, showLost, showSite } from './sites.ts';
 

@@ -2,9 +2,9 @@
 import { expect, test } from 'vitest';
 import { Consumer, type ConsumerOptions } from '../../client/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
 import { type AdminWorld, withAdminWorld } from '../../test/fakes/admin-world.ts';
 import { createGroup } from '../../test/fakes/operation-commands.ts';
+import { NAME_SERVER } from '../../test/simulation/clusters/specs.ts';
 import { showBrokers, showReplication } from './brokers.ts';
 import { showDuration, showMembers, showRetries } from './groups.ts';
 import { showRates } from './topics.ts';

@@ -3,8 +3,8 @@
  * the running local cluster, and the default address on this machine.
  */
 import { resolve } from 'node:path';
-import { CommandError, calledAs, DEFAULT_NAME_SERVER } from '../../command/mod.ts';
 import { clustersOf, requireCluster, type StateFolder } from '../../local/mod.ts';
+import { CommandError, calledAs, DEFAULT_NAME_SERVER } from '../../runtime/command/mod.ts';
 import { parseAddress, splitAddresses } from '../../runtime/mod.ts';
 
 export interface NameServerOptions {

@@ -1,9 +1,9 @@
 import { Command } from 'commander';
 import { expect, test } from 'vitest';
 import { commandLineOf, type Operation, operations } from '../../admin/operations/mod.ts';
-import { simulated } from '../../simulation/mod.ts';
 import { FakeInvocation } from '../../test/fakes/invocation.ts';
 import { wordsOf } from '../../test/processes/known-command.ts';
+import { simulated } from '../../test/simulation/mod.ts';
 import { addCommands, type CommandRow, FROM_OPERATION } from './command-table.ts';
 import { withOperations } from './operation-commands.ts';
 

@@ -10,8 +10,8 @@ import {
   type Operation,
   type Terminal,
 } from '../../admin/operations/mod.ts';
-import { CommandError } from '../../command/mod.ts';
 import { USER_QUOTAS } from '../../protocol/bodies/mod.ts';
+import { CommandError } from '../../runtime/command/mod.ts';
 import { assert } from '../../runtime/mod.ts';
 import { jsonText, rowsText } from '../table.ts';
 import { requirePassword } from '../typed-password.ts';

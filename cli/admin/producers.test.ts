@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { TransactionProducer } from '../../client/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
 import { withAdminWorld } from '../../test/fakes/admin-world.ts';
+import { NAME_SERVER } from '../../test/simulation/clusters/specs.ts';
 import { listProducers } from './producers.ts';
 
 test('a producer is listed once, and for a topic only if it has sent to it', () =>

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { simulated } from '../../simulation/mod.ts';
+import { simulated } from '../../test/simulation/mod.ts';
 import { untilStarted } from './starting-pods.ts';
 
 const asked = { addresses: ['127.0.0.1:9876'], state: '/there/is/none' };

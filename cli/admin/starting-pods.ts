@@ -3,8 +3,8 @@
  * pod was killed or started.
  */
 
-import { CommandError } from '../../command/mod.ts';
 import { clustersOf, findSupervisor, type StateFolder } from '../../local/mod.ts';
+import { CommandError } from '../../runtime/command/mod.ts';
 import { type Clock, sleep } from '../../runtime/mod.ts';
 import type { TargetCluster } from './error-advice.ts';
 

@@ -4,7 +4,6 @@ import { expect, test } from 'vitest';
 import * as admin from '../../admin/mod.ts';
 import { Admin, Producer } from '../../client/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { BROKER_B, NAME_SERVER as nameServers } from '../../simulation/clusters/specs.ts';
 import { withAdminWorld } from '../../test/fakes/admin-world.ts';
 import {
   createGroup,
@@ -14,6 +13,7 @@ import {
   updateGroup,
   updateTopic,
 } from '../../test/fakes/operation-commands.ts';
+import { BROKER_B, NAME_SERVER as nameServers } from '../../test/simulation/clusters/specs.ts';
 import { queryMessages } from './messages/search.ts';
 import { describeTopic } from './topics.ts';
 

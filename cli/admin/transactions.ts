@@ -1,7 +1,7 @@
 /** `gantry admin transaction …`. */
 import * as admin from '../../admin/mod.ts';
 import type { Columns } from '../../admin/operations/mod.ts';
-import { CommandError } from '../../command/mod.ts';
+import { CommandError } from '../../runtime/command/mod.ts';
 import { showText } from '../../runtime/mod.ts';
 import { DEFAULT_ROWS, rowsText } from '../table.ts';
 import { wholeNumber } from './arguments.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
-import { simulated } from '../../simulation/mod.ts';
 import { FakeInvocation } from '../../test/fakes/invocation.ts';
+import { simulated } from '../../test/simulation/mod.ts';
 import type { OutputForm } from '../output.ts';
 import type { Invocation } from './invocation.ts';
 import { type Screen, watch } from './watching.ts';

@@ -9,7 +9,7 @@ import {
   makeKeyLine,
   restore,
 } from '../../broker/mod.ts';
-import { CommandError } from '../../command/mod.ts';
+import { CommandError } from '../../runtime/command/mod.ts';
 import type { Disk } from '../../runtime/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { print } from '../output.ts';

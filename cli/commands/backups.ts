@@ -10,8 +10,13 @@ import {
   restoreFromBucket,
   windowsOf,
 } from '../../broker/mod.ts';
-import { type Bucket, BucketError, type BucketSettings, openBucket } from '../../bucket/mod.ts';
-import { CommandError } from '../../command/mod.ts';
+import {
+  type Bucket,
+  BucketError,
+  type BucketSettings,
+  openBucket,
+} from '../../network/bucket/mod.ts';
+import { CommandError } from '../../runtime/command/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { configuration } from '../configuration.ts';
 import { type OutputForm, print } from '../output.ts';

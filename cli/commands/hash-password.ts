@@ -1,8 +1,8 @@
 /** `gantry hash-password`. The password is not an argument, because other users can see arguments. */
 import { randomBytes } from 'node:crypto';
 import { createInterface } from 'node:readline';
-import { CommandError } from '../../command/mod.ts';
-import { hashPassword } from '../../config/mod.ts';
+import { CommandError } from '../../runtime/command/mod.ts';
+import { hashPassword } from '../../runtime/config/mod.ts';
 import { print } from '../output.ts';
 import { requirePassword } from '../typed-password.ts';
 

@@ -1,7 +1,7 @@
 /** `gantry health`: whether one server is ready. Docker expects the exit code 1 for "not ready". */
 import { get, type IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { CommandError } from '../../command/mod.ts';
+import { CommandError } from '../../runtime/command/mod.ts';
 import { parseAddress } from '../../runtime/mod.ts';
 import { print } from '../output.ts';
 

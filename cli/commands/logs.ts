@@ -1,7 +1,7 @@
 /** `gantry logs`: prints the logs of pods, and with `-f` also new lines. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { CommandError, lastOfAll, merged } from '../../command/mod.ts';
 import { LogTail, lastLines, requireCluster, type StateFolder } from '../../local/mod.ts';
+import { CommandError, lastOfAll, merged } from '../../runtime/command/mod.ts';
 import { printLog } from '../output.ts';
 
 export interface LogsOptions {

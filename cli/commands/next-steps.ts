@@ -1,6 +1,7 @@
 /** Suggests what to try with a new cluster. Each step can be pasted into a shell. */
-import { DEFAULT_NAME_SERVER, hint } from '../../command/mod.ts';
+
 import type { ClusterStatus } from '../../local/mod.ts';
+import { DEFAULT_NAME_SERVER, hint } from '../../runtime/command/mod.ts';
 
 export interface UpArguments {
   readonly file?: string | undefined;

@@ -1,5 +1,5 @@
 /** `gantry stop|start|kill POD`: simulates failures in a local cluster. */
-import { CommandError, hint } from '../../command/mod.ts';
+
 import {
   type ClusterStatus,
   findSupervisor,
@@ -8,6 +8,7 @@ import {
   type StateFolder,
   unregistered,
 } from '../../local/mod.ts';
+import { CommandError, hint } from '../../runtime/command/mod.ts';
 import { localSecurity } from '../connect-as.ts';
 import { print } from '../output.ts';
 

@@ -1,6 +1,5 @@
 /** `gantry status`: shows what is running, for people and programs. */
 
-import { ownVersion } from '../../command/mod.ts';
 import {
   type ClusterStatus,
   clustersOf,
@@ -12,6 +11,7 @@ import {
   statusOf,
   withGroups,
 } from '../../local/mod.ts';
+import { ownVersion } from '../../runtime/command/mod.ts';
 import { localSecurity } from '../connect-as.ts';
 import { type OutputForm, print, printJson } from '../output.ts';
 import { rowsText } from '../table.ts';

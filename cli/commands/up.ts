@@ -2,14 +2,6 @@
 
 import { readFileSync } from 'node:fs';
 import {
-  CommandError,
-  type ExitName,
-  exitCodes,
-  ownFile,
-  PAGE_FOLDER,
-  QUICKSTART,
-} from '../../command/mod.ts';
-import {
   type ClusterStatus,
   checkVersion,
   findSupervisor,
@@ -28,6 +20,14 @@ import {
   requireAddresses,
   requirePage,
 } from '../../local/planning/mod.ts';
+import {
+  CommandError,
+  type ExitName,
+  exitCodes,
+  ownFile,
+  PAGE_FOLDER,
+  QUICKSTART,
+} from '../../runtime/command/mod.ts';
 import { type Address, decodeFile, parseAddress } from '../../runtime/mod.ts';
 import { readBytes } from '../configuration.ts';
 import { localSecurity } from '../connect-as.ts';

@@ -14,20 +14,20 @@ import {
   startBroker,
   withStoredNames,
 } from '../../broker/mod.ts';
-import { CommandError, exitCodes, exitNameOf, ownVersion } from '../../command/mod.ts';
-import { logNotes } from '../../config/mod.ts';
+import { CommandError, exitCodes, exitNameOf, ownVersion } from '../../runtime/command/mod.ts';
+import { logNotes } from '../../runtime/config/mod.ts';
+import { printPage } from '../../runtime/metrics/mod.ts';
+import { endOfTurn, type Runtime } from '../../runtime/mod.ts';
+import { configuration } from '../configuration.ts';
+import { serverRuntime } from '../server-runtime.ts';
+import { tierThreads } from '../tier-threads.ts';
 import {
   type BrokerFacts,
   type BrokerIdentity,
   formatIdentity,
   type Inherited,
   keysWithoutEffect,
-} from '../../container/mod.ts';
-import { printPage } from '../../metrics/mod.ts';
-import { endOfTurn, type Runtime } from '../../runtime/mod.ts';
-import { configuration } from '../configuration.ts';
-import { serverRuntime } from '../server-runtime.ts';
-import { tierThreads } from '../tier-threads.ts';
+} from './server/mod.ts';
 import type { Order, Report, ThreadData } from './thread-messages.ts';
 
 const READY_POLL_MS = 100;

@@ -1,7 +1,7 @@
 /** What the main thread of a container and the thread of a broker tell each other. */
 
-import type { ExitName } from '../../command/mod.ts';
-import type { BrokerFacts, Inherited } from '../../container/mod.ts';
+import type { ExitName } from '../../runtime/command/mod.ts';
+import type { BrokerFacts, Inherited } from './server/mod.ts';
 
 export interface ThreadData {
   readonly file: string;

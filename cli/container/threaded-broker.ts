@@ -4,8 +4,8 @@
  */
 import { resolve as resolvePath } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import type { BrokerFacts, HostedBroker, Inherited } from '../../container/mod.ts';
 import { workingFolder } from '../configuration.ts';
+import type { BrokerFacts, HostedBroker, Inherited } from './server/mod.ts';
 import type { Order, Report, ThreadData, ThreadFailure } from './thread-messages.ts';
 
 /** In a build, this file is in `parts/`, and the thread's file is an entry (tools/build.ts). */

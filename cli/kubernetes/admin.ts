@@ -3,7 +3,15 @@
  * be reached. It connects the user's terminal, and passes on the exit code.
  */
 import { Command } from 'commander';
-import { CommandError } from '../../command/mod.ts';
+import {
+  BROKER_FILE,
+  CONFIG_FOLDER,
+  CONTROLLER_FILE,
+  NAME_SERVER_FILE,
+} from '../../manifest/mod.ts';
+import { CommandError } from '../../runtime/command/mod.ts';
+import { addAdmin } from '../admin/admin-command.ts';
+import { adminCommands } from '../admin/commands.ts';
 import {
   type ClusterObject,
   containerOf,
@@ -13,15 +21,7 @@ import {
   listPods,
   type PodObject,
   requireCluster,
-} from '../../kubectl/mod.ts';
-import {
-  BROKER_FILE,
-  CONFIG_FOLDER,
-  CONTROLLER_FILE,
-  NAME_SERVER_FILE,
-} from '../../manifest/mod.ts';
-import { addAdmin } from '../admin/admin-command.ts';
-import { adminCommands } from '../admin/commands.ts';
+} from '../kubectl/mod.ts';
 
 const SERVER_FILES: ReadonlyMap<string, string> = new Map([
   ['nameserver', NAME_SERVER_FILE],

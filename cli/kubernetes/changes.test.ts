@@ -1,10 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import {
-  type BrokerSetObject,
-  drainProgress,
-  type LiveCluster,
-  restartProgress,
-} from '../../kubectl/mod.ts';
 import { FakeKubectl } from '../../test/fakes/kubectl.ts';
 import { printedBy } from '../../test/fakes/output.ts';
 import {
@@ -16,6 +10,12 @@ import {
   orders,
   pod,
 } from '../../test/kubernetes/fixtures/orders.ts';
+import {
+  type BrokerSetObject,
+  drainProgress,
+  type LiveCluster,
+  restartProgress,
+} from '../kubectl/mod.ts';
 import { drain, restart, setPaused } from './changes.ts';
 import { status } from './status.ts';
 

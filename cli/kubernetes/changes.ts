@@ -1,6 +1,8 @@
 /** `kubectl gantry restart`, `pause`, `resume` and `drain`: changes that the operator carries out. */
 
-import { CommandError } from '../../command/mod.ts';
+import { annotations } from '../../manifest/mod.ts';
+import { CommandError } from '../../runtime/command/mod.ts';
+import { requireConsent } from '../admin/consent.ts';
 import {
   annotate,
   drainProgress,
@@ -15,9 +17,7 @@ import {
   type SetState,
   scaling,
   setStorageVersion,
-} from '../../kubectl/mod.ts';
-import { annotations } from '../../manifest/mod.ts';
-import { requireConsent } from '../admin/consent.ts';
+} from '../kubectl/mod.ts';
 import { print } from '../output.ts';
 import { type WaitOptions, waitUntilDone } from './waiting.ts';
 

@@ -3,7 +3,7 @@ import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { PLUGIN } from '../../command/mod.ts';
+import { PLUGIN } from '../../runtime/command/mod.ts';
 import { printedBy } from '../../test/fakes/output.ts';
 import { everything } from '../../test/kubernetes/fixtures/orders.ts';
 import { Scratch } from '../../test/processes/scratch.ts';

@@ -3,8 +3,8 @@
  * `kubectl-gantry` is on the PATH. Each is loaded only when it runs.
  */
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander';
-import type { Kubectl, KubectlOptions } from '../../kubectl/mod.ts';
 import { secondsMs, wholeNumber } from '../admin/arguments.ts';
+import type { Kubectl, KubectlOptions } from '../kubectl/mod.ts';
 
 export const KUBERNETES_DOC =
   'look after clusters on Kubernetes, with your kubectl; as a plugin of it: kubectl gantry';
@@ -51,7 +51,7 @@ function waiting(command: Command): Command {
 
 async function kubectlFor(command: Command): Promise<Kubectl> {
   const options: KubectlOptions = { ...command.parent?.opts(), ...command.opts() };
-  return (await import('../../kubectl/mod.ts')).findKubectl(options);
+  return (await import('../kubectl/mod.ts')).findKubectl(options);
 }
 
 function addStatus(kubernetes: Command): void {

@@ -1,8 +1,8 @@
 import { afterEach, expect, test } from 'vitest';
-import { chosenPods } from '../../kubectl/mod.ts';
 import { FakeKubectl } from '../../test/fakes/kubectl.ts';
 import { printedBy } from '../../test/fakes/output.ts';
 import { everything, pods } from '../../test/kubernetes/fixtures/orders.ts';
+import { chosenPods } from '../kubectl/mod.ts';
 import { admin, withNameServers } from './admin.ts';
 import { logs } from './inspection.ts';
 

@@ -1,5 +1,5 @@
 /** `kubectl gantry logs` and `report`. */
-import { exitCodes, lastOfAll } from '../../command/mod.ts';
+import { exitCodes, lastOfAll } from '../../runtime/command/mod.ts';
 import {
   chosenPods,
   collectReport,
@@ -9,7 +9,7 @@ import {
   type PodChoice,
   readLog,
   requireCluster,
-} from '../../kubectl/mod.ts';
+} from '../kubectl/mod.ts';
 import { print, printLog } from '../output.ts';
 
 const NOTICE = `Look through it before you send it to anybody.

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { CommandError } from '../../command/mod.ts';
+import { CommandError } from '../../runtime/command/mod.ts';
 import { FakeKubectl } from '../../test/fakes/kubectl.ts';
 import { printedBy } from '../../test/fakes/output.ts';
 import { everything } from '../../test/kubernetes/fixtures/orders.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { clusterView, type LiveCluster, type OperatorLiveness } from '../../kubectl/mod.ts';
 import { condition, live, main, orders } from '../../test/kubernetes/fixtures/orders.ts';
+import { clusterView, type LiveCluster, type OperatorLiveness } from '../kubectl/mod.ts';
 import { clusterText } from './status.ts';
 
 const runs: OperatorLiveness = { state: 'Runs', lease: 'mq/gantry-operator' };

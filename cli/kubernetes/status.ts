@@ -1,5 +1,6 @@
 /** `kubectl gantry status`: first whether a cluster serves, then what people have to do. */
 
+import { DASHBOARD_PORT } from '../../manifest/mod.ts';
 import {
   type ClusterView,
   clusterView,
@@ -9,8 +10,7 @@ import {
   NO_CLUSTER,
   OperatorLeases,
   requireCluster,
-} from '../../kubectl/mod.ts';
-import { DASHBOARD_PORT } from '../../manifest/mod.ts';
+} from '../kubectl/mod.ts';
 import { type OutputForm, print, printJson } from '../output.ts';
 import { table } from '../table.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { CommandError } from '../../command/mod.ts';
-import type { WorkProgress } from '../../kubectl/mod.ts';
+import { CommandError } from '../../runtime/command/mod.ts';
 import { printedBy } from '../../test/fakes/output.ts';
+import type { WorkProgress } from '../kubectl/mod.ts';
 import { waitUntilDone } from './waiting.ts';
 
 /** Looks that find these, one after another. */

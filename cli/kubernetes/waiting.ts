@@ -1,8 +1,8 @@
 /** Waits for work of the operator, and shows its progress. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CommandError } from '../../command/mod.ts';
-import type { WorkProgress } from '../../kubectl/mod.ts';
+import { CommandError } from '../../runtime/command/mod.ts';
+import type { WorkProgress } from '../kubectl/mod.ts';
 import { Progress } from '../output.ts';
 
 export interface WaitOptions {

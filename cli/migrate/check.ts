@@ -1,6 +1,12 @@
 /** `gantry migrate check`. It writes nothing except the file that `--manifest` names. */
 import { writeFileSync } from 'node:fs';
-import { CommandError, DEFAULT_STATE } from '../../command/mod.ts';
+import { CommandError, DEFAULT_STATE } from '../../runtime/command/mod.ts';
+import { nodeDisk } from '../../runtime/node/mod.ts';
+import { withConnection } from '../admin/connection.ts';
+import { type ConnectionOptions, invoke } from '../admin/invoke.ts';
+import { thisHost } from '../configuration.ts';
+import { print, printJson, showLines } from '../output.ts';
+import { table } from '../table.ts';
 import {
   GUIDE,
   type LocalSources,
@@ -11,13 +17,7 @@ import {
   surveyMachine,
   surveyRunning,
   VERDICTS,
-} from '../../migrate/mod.ts';
-import { nodeDisk } from '../../runtime/node/mod.ts';
-import { withConnection } from '../admin/connection.ts';
-import { type ConnectionOptions, invoke } from '../admin/invoke.ts';
-import { thisHost } from '../configuration.ts';
-import { print, printJson, showLines } from '../output.ts';
-import { table } from '../table.ts';
+} from './plan/mod.ts';
 
 export interface CheckFlags extends LocalSources, Omit<ConnectionOptions, 'state'> {
   readonly manifest?: string;

@@ -7,9 +7,9 @@ import {
   offlineStoreOptions,
   withStoredNames,
 } from '../../broker/mod.ts';
-import { openBucket } from '../../bucket/mod.ts';
-import { CommandError } from '../../command/mod.ts';
-import { isKnown, readSettingsFile } from '../../config/mod.ts';
+import { openBucket } from '../../network/bucket/mod.ts';
+import { CommandError } from '../../runtime/command/mod.ts';
+import { isKnown, readSettingsFile } from '../../runtime/config/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { configuration, readBytes, workingFolder } from '../configuration.ts';
 import { Progress, print } from '../output.ts';

@@ -1,7 +1,7 @@
 /** Emulates the usual health checks in RocketMQ Compose files, without the programs that they call. */
 import { once } from 'node:events';
 import { createConnection } from 'node:net';
-import { CommandError, DEFAULT_STATE } from '../../command/mod.ts';
+import { CommandError, DEFAULT_STATE } from '../../runtime/command/mod.ts';
 import { CHECK_TIMEOUT_MS } from '../commands/health.ts';
 
 type Parts = Readonly<Record<string, string | undefined>>;

@@ -1,7 +1,7 @@
 /** Collects the Java properties (`-Dname=value`) that RocketMQ's server would get. */
 
 import { existsSync } from 'node:fs';
-import { CommandError } from '../../command/mod.ts';
+import { CommandError } from '../../runtime/command/mod.ts';
 import { decodeFile } from '../../runtime/mod.ts';
 import { readBytes } from '../configuration.ts';
 

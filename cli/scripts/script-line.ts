@@ -3,8 +3,8 @@
  * namesrv:9876 -c broker.conf`. The image has no shell, and gives `gantry` the whole line.
  */
 import { basename } from 'node:path';
-import { CommandError } from '../../command/mod.ts';
-import { withoutPasswords } from '../../config/mod.ts';
+import { CommandError } from '../../runtime/command/mod.ts';
+import { withoutPasswords } from '../../runtime/config/mod.ts';
 import { commandOf, noShell } from './shell-line.ts';
 
 /** What a flag stands for: a file, a switch, or the configuration option with the given name. */

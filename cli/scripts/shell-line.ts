@@ -3,8 +3,8 @@
  * Words that only say how a command runs, such as `nohup`, `> log` and `&`, are dropped.
  */
 import { basename } from 'node:path';
-import { CommandError } from '../../command/mod.ts';
-import { withoutPasswords } from '../../config/mod.ts';
+import { CommandError } from '../../runtime/command/mod.ts';
+import { withoutPasswords } from '../../runtime/config/mod.ts';
 
 const DEPTH_MAX = 8;
 const TOKEN =

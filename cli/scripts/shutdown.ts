@@ -5,8 +5,8 @@
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { basename } from 'node:path';
-import { CommandError } from '../../command/mod.ts';
 import { findProcess, signal } from '../../local/mod.ts';
+import { CommandError } from '../../runtime/command/mod.ts';
 import { print } from '../output.ts';
 import { isScriptLine } from '../role-line.ts';
 import { readScriptLine } from './script-line.ts';

@@ -4,7 +4,12 @@
  */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { ConfigError, readSettingsFile, readTolerantly, tlsOptions } from '../../config/mod.ts';
+import {
+  ConfigError,
+  readSettingsFile,
+  readTolerantly,
+  tlsOptions,
+} from '../../runtime/config/mod.ts';
 import { readBytes } from '../configuration.ts';
 
 const FILE = 'tls.config.file';

@@ -2,6 +2,8 @@
  * The admin client: inspects a running cluster, creates and removes topics and groups, and changes settings.
  * Every method asks the cluster again; nothing is cached between calls.
  */
+
+import { RemoteRefusal } from '../../network/remoting/mod.ts';
 import {
   Failure,
   isRetryTopic,
@@ -11,7 +13,6 @@ import {
   requireReaderName,
   requireTopicName,
 } from '../../protocol/mod.ts';
-import { RemoteRefusal } from '../../remoting/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
 import type { ClientOptions } from '../session/options.ts';
 import { mastersOf, type TopicRoute } from '../session/route.ts';

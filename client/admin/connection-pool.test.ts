@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { brokerRequests } from '../../protocol/mod.ts';
-import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
-import { singleBrokers } from '../../simulation/clusters/specs.ts';
 import { addressesOf } from '../../test/cluster/running-cluster.ts';
+import { SimulatedCluster } from '../../test/simulation/clusters/simulated-cluster.ts';
+import { singleBrokers } from '../../test/simulation/clusters/specs.ts';
 import { ConnectionPool } from './connection-pool.ts';
 
 type Ask = (address: string) => Promise<unknown>;

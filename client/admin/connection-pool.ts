@@ -8,7 +8,7 @@ import {
   RemotingClient,
   signing,
   type TlsOptions,
-} from '../../remoting/mod.ts';
+} from '../../network/remoting/mod.ts';
 import type { Clock, Log, Runtime } from '../../runtime/mod.ts';
 import type { BodyOptions } from '../messages/message.ts';
 import type { Link } from './server.ts';

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
+import { dispatcher, RemotingServer } from '../../network/remoting/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
-import { dispatcher, RemotingServer } from '../../remoting/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
-import { singleBrokers } from '../../simulation/clusters/specs.ts';
-import { simulated } from '../../simulation/mod.ts';
+import { SimulatedCluster } from '../../test/simulation/clusters/simulated-cluster.ts';
+import { singleBrokers } from '../../test/simulation/clusters/specs.ts';
+import { simulated } from '../../test/simulation/mod.ts';
 import * as groups from './calls/groups.ts';
 import * as messages from './calls/messages.ts';
 import * as servers from './calls/servers.ts';

@@ -5,7 +5,7 @@
  * Every function that a file in `calls/` exports is a method here, with an address in place of its
  * `Server`. Each method takes a `timeoutMs` and a `signal` in its last object argument.
  */
-import type { CallOptions } from '../../remoting/mod.ts';
+import type { CallOptions } from '../../network/remoting/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import type { ReceivedMessage } from '../messages/message.ts';
 import { type StartArguments, withRuntime } from '../session/start-arguments.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { RemoteRefusal, type TypedRequest } from '../../network/remoting/mod.ts';
 import { type Command, responseCodes } from '../../protocol/mod.ts';
-import { RemoteRefusal, type TypedRequest } from '../../remoting/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import { consumerOffsets, deleteGroups } from './calls/groups.ts';
 import { replication } from './calls/servers.ts';

@@ -2,6 +2,14 @@
  * All admin code sends its requests through this class. The name of a request selects its row in
  * `protocol/requests`, which defines the types and codecs of the headers and bodies.
  */
+
+import {
+  type CallOptions,
+  RemoteRefusal,
+  type Reply,
+  type TypedRequest,
+  type TypedRow,
+} from '../../network/remoting/mod.ts';
 import {
   bodyLimits,
   brokerRequests,
@@ -13,13 +21,6 @@ import {
   type ResponseHeader,
   responseCodes,
 } from '../../protocol/mod.ts';
-import {
-  type CallOptions,
-  RemoteRefusal,
-  type Reply,
-  type TypedRequest,
-  type TypedRow,
-} from '../../remoting/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import type { BodyOptions } from '../messages/message.ts';
 import type { Session } from '../session/session.ts';

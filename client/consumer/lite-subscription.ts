@@ -5,13 +5,14 @@
  *
  * Bound: brokers limit the number of subscriptions.
  */
+
+import { type ClientConnection, RemoteRefusal } from '../../network/remoting/mod.ts';
 import {
   type LiteSubscription as Change,
   liteSubscriptions,
   type OffsetOption,
 } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, Failure, findLiteTopicProblem } from '../../protocol/mod.ts';
-import { type ClientConnection, RemoteRefusal } from '../../remoting/mod.ts';
 import { Semaphore, type Timer } from '../../runtime/mod.ts';
 import { unlessRefused } from '../session/unless-refused.ts';
 import type { Member } from './member.ts';

@@ -1,4 +1,13 @@
 /** What every kind of consumer does as a member of its group: heartbeats, retries, dead letters. */
+
+import {
+  isStandbyRefusal,
+  RemoteRefusal,
+  type Reply,
+  SilenceWatch,
+  type TypedRequest,
+  type TypedRow,
+} from '../../network/remoting/mod.ts';
 import type { ConsumerData } from '../../protocol/bodies/mod.ts';
 import {
   brokerRequests,
@@ -11,14 +20,6 @@ import {
   responseCodes,
   retryTopic,
 } from '../../protocol/mod.ts';
-import {
-  isStandbyRefusal,
-  RemoteRefusal,
-  type Reply,
-  SilenceWatch,
-  type TypedRequest,
-  type TypedRow,
-} from '../../remoting/mod.ts';
 import { AssertionError, type Runtime, SampledWarning } from '../../runtime/mod.ts';
 import type { MessageQueue, ReceivedMessage } from '../messages/message.ts';
 import type { Settlement } from '../messages/tracing.ts';

@@ -3,8 +3,9 @@
  * has either one message, or all messages that an ordered pop took from one queue or lite topic. It
  * ends early if its messages may have become visible again, because another member may then have them.
  */
+
+import { RemoteRefusal } from '../../network/remoting/mod.ts';
 import { Failure, responseCodes } from '../../protocol/mod.ts';
-import { RemoteRefusal } from '../../remoting/mod.ts';
 import { NetworkError, sleep } from '../../runtime/mod.ts';
 import type { ReceivedMessage } from '../messages/message.ts';
 import { unlessRefused } from '../session/unless-refused.ts';

@@ -5,8 +5,9 @@
  * Bound: a broker group is asked for more messages only while it has fewer than `concurrency` open
  * runs.
  */
+
+import { type CallOptions, RemoteRefusal } from '../../network/remoting/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
-import { type CallOptions, RemoteRefusal } from '../../remoting/mod.ts';
 import { type Clock, SampledWarning, sleep, type Timer } from '../../runtime/mod.ts';
 import type { ReceivedMessage } from '../messages/message.ts';
 import { subscribeQueues } from '../session/route.ts';

@@ -1,6 +1,7 @@
 /** Limits of one pull or pop, shared by consumers and readers. */
+
+import { isStandbyRefusal } from '../../network/remoting/mod.ts';
 import { responseCodes } from '../../protocol/mod.ts';
-import { isStandbyRefusal } from '../../remoting/mod.ts';
 
 export const BATCH_MESSAGES = 32;
 export const BATCH_BYTES_MAX = 262_144;

@@ -7,6 +7,8 @@
  * Bound: the messages of one pull. The next pull starts when they are done. Pulls are large while there
  * is a backlog and the handlers are fast (ADR 58).
  */
+
+import { RemoteRefusal, type Reply, type SilenceWatch } from '../../network/remoting/mod.ts';
 import {
   brokerRequests,
   EXACT_NAME,
@@ -18,7 +20,6 @@ import {
   PULL_FLAG,
   responseCodes,
 } from '../../protocol/mod.ts';
-import { RemoteRefusal, type Reply, type SilenceWatch } from '../../remoting/mod.ts';
 import { AssertionError, sleep } from '../../runtime/mod.ts';
 import { type MessageQueue, type ReceivedMessage, showQueue } from '../messages/message.ts';
 import { decodeMessages } from '../messages/message-decoding.ts';

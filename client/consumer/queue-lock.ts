@@ -5,9 +5,10 @@
  * its locks. The member still releases a lock that it no longer trusts, because a new master may have
  * kept the lock.
  */
+
+import type { ClientConnection } from '../../network/remoting/mod.ts';
 import { lockAnswer, lockRequest } from '../../protocol/bodies/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
-import type { ClientConnection } from '../../remoting/mod.ts';
 import { type Clock, sleep, type Timer } from '../../runtime/mod.ts';
 import { type MessageQueue, showQueue } from '../messages/message.ts';
 import { unlessRefused } from '../session/unless-refused.ts';

@@ -5,6 +5,8 @@
  * Messages of one queue arrive in order. The reader continues after errors, because brokers recover.
  * Bound: the messages of one pull per queue.
  */
+
+import { SilenceWatch } from '../../network/remoting/mod.ts';
 import {
   brokerRequests,
   EXACT_NAME,
@@ -15,7 +17,6 @@ import {
   responseCodes,
   TOOLS_GROUP,
 } from '../../protocol/mod.ts';
-import { SilenceWatch } from '../../remoting/mod.ts';
 import { AssertionError, type Runtime, sleep, type Timer } from '../../runtime/mod.ts';
 import { type MessageQueue, type ReceivedMessage, showQueue } from '../messages/message.ts';
 import { decodeMessages } from '../messages/message-decoding.ts';

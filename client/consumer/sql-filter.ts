@@ -2,9 +2,10 @@
  * Reports when a broker refuses an SQL92 filter. Such a broker refuses every pull, so the consumer
  * would otherwise look healthy but receive nothing.
  */
+
+import { RemoteRefusal } from '../../network/remoting/mod.ts';
 import { checkClientRequest } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, Failure, responseCodes } from '../../protocol/mod.ts';
-import { RemoteRefusal } from '../../remoting/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import type { Session } from '../session/session.ts';
 import { unlessRefused } from '../session/unless-refused.ts';

@@ -1,10 +1,10 @@
 import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
+import { RemotingClient } from '../../network/remoting/mod.ts';
 import { brokerRequests, PROPERTY } from '../../protocol/mod.ts';
-import { RemotingClient } from '../../remoting/mod.ts';
 import { NetworkError } from '../../runtime/mod.ts';
-import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
-import { BROKER_A, NAME_SERVER, singleBrokers } from '../../simulation/clusters/specs.ts';
+import { SimulatedCluster } from '../../test/simulation/clusters/simulated-cluster.ts';
+import { BROKER_A, NAME_SERVER, singleBrokers } from '../../test/simulation/clusters/specs.ts';
 import { Admin, DirectAdmin, type OutgoingMessage, type ReceivedMessage } from '../mod.ts';
 import { Producer, type ProducerOptions } from './producer.ts';
 

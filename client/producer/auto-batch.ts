@@ -7,8 +7,9 @@
  *
  * Bound: the messages of one turn.
  */
+
+import { RemoteRefusal } from '../../network/remoting/mod.ts';
 import { isDerivedTopic, PROPERTY, responseCodes } from '../../protocol/mod.ts';
-import { RemoteRefusal } from '../../remoting/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import type { OutgoingMessage, SendResult } from '../messages/message.ts';
 import { hasDelay } from '../messages/message-encoding.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { type Clock, NetworkError, sleep } from '../../runtime/mod.ts';
-import { simulated } from '../../simulation/mod.ts';
+import { simulated } from '../../test/simulation/mod.ts';
 import { BrokerFaults } from './broker-faults.ts';
 
 const A = '10.0.0.1:10911';

@@ -5,7 +5,7 @@
  *
  * Bound: the brokers to which calls failed. A broker that has left all routes is forgotten.
  */
-import { isStoredUnsafely, RemoteRefusal } from '../../remoting/mod.ts';
+import { isStoredUnsafely, RemoteRefusal } from '../../network/remoting/mod.ts';
 import { type Clock, NetworkError, type Timer } from '../../runtime/mod.ts';
 
 /** A broker is avoided after this long without an answer. A healthy broker answers sooner. */

@@ -7,9 +7,9 @@ import {
   queueIndexOf,
 } from '../../protocol/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
-import { SENDS } from '../../simulation/clusters/tap.ts';
 import { type TopicT, withTopic } from '../../test/fakes/client/topic-t.ts';
+import { NAME_SERVER } from '../../test/simulation/clusters/specs.ts';
+import { SENDS } from '../../test/simulation/clusters/tap.ts';
 import { Producer } from './producer.ts';
 
 /** The topic has two queues on each broker. */

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { simulated } from '../../simulation/mod.ts';
+import { simulated } from '../../test/simulation/mod.ts';
 import { QueueChoice } from './queue-choice.ts';
 
 const names = ['a', 'b', 'c'];

@@ -9,13 +9,14 @@
  * send does not wait like this for a topic without a route, because the name server's address may be
  * wrong.
  */
+
+import { isStandbyRefusal, RemoteRefusal } from '../../network/remoting/mod.ts';
 import {
   Failure,
   type FailureName,
   IDEMPOTENT_TOPIC_FIELD,
   responseCodes,
 } from '../../protocol/mod.ts';
-import { isStandbyRefusal, RemoteRefusal } from '../../remoting/mod.ts';
 import { type Clock, NetworkError, type NetworkErrorCode } from '../../runtime/mod.ts';
 
 const PAUSE_STEP_MS = 50;

@@ -10,6 +10,8 @@
  * with that group. Other producers mark a repeat on another group, which refuses it if the topic is
  * idempotent. A send that fails after such a try rejects with `UnconfirmedSend`.
  */
+
+import { type CallOptions, isStoredUnsafely } from '../../network/remoting/mod.ts';
 import {
   AUTO_CREATE_TOPIC,
   brokerRequests,
@@ -19,7 +21,6 @@ import {
   type ResponseHeader,
   type WireFields,
 } from '../../protocol/mod.ts';
-import { type CallOptions, isStoredUnsafely } from '../../remoting/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
 import type { MessageQueue, SendResult } from '../messages/message.ts';
 import { abortable } from '../session/abortable.ts';

@@ -8,8 +8,6 @@ import {
   parseIp,
 } from '../../protocol/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { type SimulatedServer } from '../../simulation/clusters/simulated-server.ts';
-import { SENDS } from '../../simulation/clusters/tap.ts';
 import {
   HASTY_FLUSH,
   slowDown,
@@ -17,6 +15,8 @@ import {
   type TopicT,
   withTopic,
 } from '../../test/fakes/client/topic-t.ts';
+import { type SimulatedServer } from '../../test/simulation/clusters/simulated-server.ts';
+import { SENDS } from '../../test/simulation/clusters/tap.ts';
 import { Producer } from './producer.ts';
 import { UnconfirmedSend } from './unconfirmed-send.ts';
 

@@ -1,5 +1,5 @@
 /** The one rejection of a send after which its message may be stored, and how a try comes to that. */
-import { RemoteRefusal } from '../../remoting/mod.ts';
+import { RemoteRefusal } from '../../network/remoting/mod.ts';
 import type { MessageQueue, Placement } from '../messages/message.ts';
 
 /** A try that may have stored its message. */

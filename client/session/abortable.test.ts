@@ -2,8 +2,8 @@
 
 import { getEventListeners } from 'node:events';
 import { expect, test } from 'vitest';
-import { Simulation } from '../../simulation/mod.ts';
 import { withMessages } from '../../test/fakes/client/topic-t.ts';
+import { Simulation } from '../../test/simulation/mod.ts';
 import {
   Consumer,
   LiteConsumer,

@@ -1,5 +1,5 @@
 /** The name servers of a cluster, with routes in the form that this library uses. */
-import { NameServerClient } from '../../remoting/mod.ts';
+import { NameServerClient } from '../../network/remoting/mod.ts';
 import { routeOf, type TopicRoute } from './route.ts';
 
 export class NameServers extends NameServerClient {

@@ -1,6 +1,7 @@
 /** The options of every kind of client. */
+
+import { type ClientCredentials, type TlsOptions } from '../../network/remoting/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
-import { type ClientCredentials, type TlsOptions } from '../../remoting/mod.ts';
 import {
   type Address,
   formatAddress,

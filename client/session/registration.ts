@@ -3,8 +3,9 @@
  * broker sends transaction checks and replies only on connections that have carried a heartbeat. So a
  * new master or a new connection gets a heartbeat at once, without waiting for the heartbeat interval.
  */
+
+import { type ClientConnection, RemoteRefusal } from '../../network/remoting/mod.ts';
 import { responseCodes } from '../../protocol/mod.ts';
-import { type ClientConnection, RemoteRefusal } from '../../remoting/mod.ts';
 import { NetworkError, type Timer } from '../../runtime/mod.ts';
 import { mastersOf } from './route.ts';
 import type { Session } from './session.ts';

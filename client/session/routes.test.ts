@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { MASTER_ID } from '../../protocol/mod.ts';
 import { type Clock, sleep } from '../../runtime/mod.ts';
-import { simulated } from '../../simulation/mod.ts';
+import { simulated } from '../../test/simulation/mod.ts';
 import { type TopicRoute } from './route.ts';
 import { Routes } from './routes.ts';
 

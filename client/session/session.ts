@@ -2,6 +2,17 @@
  * The common part of every client: its id, connections, name servers, routes, and the heartbeat
  * that tells brokers which groups the client is in.
  */
+
+import {
+  type ClientConnection,
+  clientTls,
+  RemoteRefusal,
+  RemotingClient,
+  type Reply,
+  signing,
+  type TypedRequest,
+  type TypedRow,
+} from '../../network/remoting/mod.ts';
 import { type HeartbeatData, heartbeatData } from '../../protocol/bodies/mod.ts';
 import {
   ANSWER_FLAG,
@@ -18,16 +29,6 @@ import {
   uniqueKeys,
   VERSION,
 } from '../../protocol/mod.ts';
-import {
-  type ClientConnection,
-  clientTls,
-  RemoteRefusal,
-  RemotingClient,
-  type Reply,
-  signing,
-  type TypedRequest,
-  type TypedRow,
-} from '../../remoting/mod.ts';
 import { NetworkError, type Runtime, type Timer } from '../../runtime/mod.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import { type Stamp, Tracing } from '../messages/tracing.ts';

@@ -9,7 +9,7 @@ import {
   overTls,
   signing,
   type TlsOptions,
-} from '../../remoting/mod.ts';
+} from '../../network/remoting/mod.ts';
 import type { Log, Runtime } from '../../runtime/mod.ts';
 import { consoleLog, nodeRuntimeWith } from '../../runtime/node/mod.ts';
 

@@ -2,8 +2,9 @@
  * Turns expected errors into undefined, for calls that will be repeated later anyway. A bug is rethrown
  * and ends the process.
  */
+
+import { RemoteRefusal } from '../../network/remoting/mod.ts';
 import { Failure, MalformedFrame } from '../../protocol/mod.ts';
-import { RemoteRefusal } from '../../remoting/mod.ts';
 import { NetworkError } from '../../runtime/mod.ts';
 
 export async function unlessRefused<T>(work: Promise<T>): Promise<T | undefined> {

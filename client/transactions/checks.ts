@@ -5,8 +5,9 @@
  *
  * Bound: `PENDING_MAX` checks with `PENDING_BYTES_MAX` in total. Further checks are dropped.
  */
+
+import type { ClientConnection } from '../../network/remoting/mod.ts';
 import { brokerRequests, type Command, clientRequests, PROPERTY } from '../../protocol/mod.ts';
-import type { ClientConnection } from '../../remoting/mod.ts';
 import { AssertionError, type Runtime, Semaphore } from '../../runtime/mod.ts';
 import type { ReceivedMessage } from '../messages/message.ts';
 import { decodeMessages } from '../messages/message-decoding.ts';

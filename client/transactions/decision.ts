@@ -1,4 +1,6 @@
 /** The outcome of a transaction, and how it is sent to the broker (END_TRANSACTION). */
+
+import { RemoteRefusal } from '../../network/remoting/mod.ts';
 import {
   brokerRequests,
   Failure,
@@ -6,7 +8,6 @@ import {
   responseCodes,
   SYS_FLAG,
 } from '../../protocol/mod.ts';
-import { RemoteRefusal } from '../../remoting/mod.ts';
 import { NetworkError, sleep } from '../../runtime/mod.ts';
 import type { Placement } from '../messages/message.ts';
 import type { Sender } from '../producer/sender.ts';

@@ -1,8 +1,8 @@
 /** Tests transactions against a closed group of real brokers, as a user who may only send. */
 
 import { expect, test } from 'vitest';
-import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
 import { type ClientWorld, withClientWorld } from '../../test/fakes/client-world.ts';
+import { NAME_SERVER } from '../../test/simulation/clusters/specs.ts';
 import { Reader } from '../consumer/reader.ts';
 import type { Decision } from './decision.ts';
 import { TransactionProducer, type TransactionProducerOptions } from './transaction-producer.ts';

@@ -9,7 +9,7 @@
 
 import { note, type Progress, quoted } from '../../admin/operations/mod.ts';
 import type { Shape } from '../../admin/shapes/mod.ts';
-import { formatYaml } from '../../config/yaml/mod.ts';
+import { formatYaml } from '../../runtime/config/yaml/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import type * as answers from '../api/answers/messages.ts';
 import { ApiError, apiErrorOf } from '../api/api-error.ts';

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { parseRange } from '../../access/mod.ts';
+import { parseRange } from '../../network/access/mod.ts';
 import { clientAddressOf } from './client-address.ts';
 
 const PROXIES = ['10.0.0.0/8', 'fd00::/8'].flatMap((text) => parseRange(text) ?? []);

@@ -3,7 +3,7 @@
  * `X-Forwarded-For`, but a browser can put anything before those entries. So the list is read from the
  * end, and only as far as trusted proxies have written it.
  */
-import { type AddressRange, isInRanges } from '../../access/mod.ts';
+import { type AddressRange, isInRanges } from '../../network/access/mod.ts';
 import { findIp, formatIp } from '../../protocol/mod.ts';
 
 /** Some proxies add the port, for example the Application Gateway of Azure. */

@@ -5,7 +5,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { type AddressRange, listOf, parseRange } from '../../access/mod.ts';
+import { type AddressRange, listOf, parseRange } from '../../network/access/mod.ts';
 import type { Log } from '../../runtime/mod.ts';
 import { ApiError } from '../api/api-error.ts';
 import { type DashboardConfig, hasLogin } from '../config.ts';

@@ -1,7 +1,7 @@
 import { expect, test, vi } from 'vitest';
-import { hashPassword, loadConfig } from '../../config/mod.ts';
+import { hashPassword, loadConfig } from '../../runtime/config/mod.ts';
 import { makeDurableFolder, type Runtime, replaceFile, sleep } from '../../runtime/mod.ts';
-import { Simulation, simulated } from '../../simulation/mod.ts';
+import { Simulation, simulated } from '../../test/simulation/mod.ts';
 import { dashboardSchema } from '../config.ts';
 import { Accounts, digestOf } from './accounts.ts';
 import { Person } from './person.ts';

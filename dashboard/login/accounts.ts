@@ -2,8 +2,8 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import Type from 'typebox';
 import { findMismatch, list, oneOf, optional, strict } from '../../admin/shapes/mod.ts';
-import { fitsHash, isPasswordHash } from '../../config/mod.ts';
-import { describeYamlError, parseYaml } from '../../config/yaml/mod.ts';
+import { fitsHash, isPasswordHash } from '../../runtime/config/mod.ts';
+import { describeYamlError, parseYaml } from '../../runtime/config/yaml/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import { ROLES } from '../api/roles.ts';
 import type { DashboardConfig } from '../config.ts';

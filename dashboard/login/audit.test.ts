@@ -1,8 +1,8 @@
 import { chmodSync, statSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { nodeDisk } from '../../runtime/node/mod.ts';
-import { simulated } from '../../simulation/mod.ts';
 import { Scratch } from '../../test/processes/scratch.ts';
+import { simulated } from '../../test/simulation/mod.ts';
 import { Audit } from './audit.ts';
 
 test('others cannot read the audit file, also if an earlier version has made it', () =>

@@ -1,6 +1,6 @@
 /** The audit log of who did what: changes, refusals, logins and reads of messages. */
-import { ReadAudit, type ReadRanges, showRanges } from '../../access/mod.ts';
-import { ConfigError } from '../../config/mod.ts';
+import { ReadAudit, type ReadRanges, showRanges } from '../../network/access/mod.ts';
+import { ConfigError } from '../../runtime/config/mod.ts';
 import { DiskError, type Runtime, SampledWarning, showJson } from '../../runtime/mod.ts';
 
 /** The audit page shows this many records, of which at most half are reads. The log has them all. */

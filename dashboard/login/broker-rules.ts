@@ -2,7 +2,7 @@
  * Derives access rules from a person's grants. Servers check each call made for the person against
  * these rules. Retry topics need no rules, because servers know which group they belong to.
  */
-import { formatPerson } from '../../access/mod.ts';
+import { formatPerson } from '../../network/access/mod.ts';
 import { deadLetterTopic, TOOLS_GROUP } from '../../protocol/mod.ts';
 import type { Role, TopicUse } from '../api/roles.ts';
 import type { Person } from './person.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
-import { simulated } from '../../simulation/mod.ts';
+import { simulated } from '../../test/simulation/mod.ts';
 import { digestOf } from './accounts.ts';
 import { PasswordChecks } from './password-checks.ts';
 

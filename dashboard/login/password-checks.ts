@@ -6,7 +6,7 @@
  * Hashes are computed one at a time. An attempt is refused if too many are waiting. If an attempt's
  * connection closes during the wait, the attempt is neither checked nor counted.
  */
-import { FailedSignIns, sourceOf } from '../../access/mod.ts';
+import { FailedSignIns, sourceOf } from '../../network/access/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
 import { ApiError } from '../api/api-error.ts';
 import { type Accounts, digestOf } from './accounts.ts';

@@ -3,7 +3,7 @@
  * groups, or only for those that match a pattern or belong to a tenant. Only a grant for all names also
  * covers the servers and all users.
  */
-import { ownsName } from '../../access/mod.ts';
+import { ownsName } from '../../network/access/mod.ts';
 import {
   deadLetterTopic,
   isDeadLetterTopic,

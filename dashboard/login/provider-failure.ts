@@ -3,7 +3,7 @@
  * The errors of openid-client contain whole answers, including tokens, so only selected fields are
  * read.
  */
-import { HIDDEN } from '../../config/mod.ts';
+import { HIDDEN } from '../../runtime/config/mod.ts';
 import { findClaim } from './claims.ts';
 
 export const REASON_LENGTH_MAX = 700;

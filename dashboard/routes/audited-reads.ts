@@ -1,5 +1,5 @@
 /** Records which messages a person reads, even if the result came from a cache shared with others. */
-import { type ReadRanges, widenRange } from '../../access/mod.ts';
+import { type ReadRanges, widenRange } from '../../network/access/mod.ts';
 import type { Call } from './route.ts';
 
 interface Place {

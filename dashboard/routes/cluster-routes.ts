@@ -1,7 +1,7 @@
 /** The routes for the cluster as a whole: overview, charts, search, settings and users. */
 
 import { described, name, oneOf, optional, strict } from '../../admin/shapes/mod.ts';
-import { shownValue } from '../../config/mod.ts';
+import { shownValue } from '../../runtime/config/mod.ts';
 import * as answers from '../api/answers/cluster.ts';
 import { ApiError } from '../api/api-error.ts';
 import { readRules, readUsers } from './administered-users.ts';

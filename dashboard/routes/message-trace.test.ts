@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { loadConfig } from '../../config/mod.ts';
+import { loadConfig } from '../../runtime/config/mod.ts';
 import { dashboardSchema } from '../config.ts';
 import { traceOf } from './message-trace.ts';
 

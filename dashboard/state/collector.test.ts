@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Tables, Topology } from '../../admin/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { simulated } from '../../simulation/mod.ts';
+import { simulated } from '../../test/simulation/mod.ts';
 import { Collector } from './collector.ts';
 
 test.each([

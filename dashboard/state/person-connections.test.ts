@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { connect } from '../../admin/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
-import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
+import { SimulatedCluster } from '../../test/simulation/clusters/simulated-cluster.ts';
+import { NAME_SERVER } from '../../test/simulation/clusters/specs.ts';
 import { PersonConnections } from './person-connections.ts';
 
 test('a connection stays while a job uses it, and is closed when nobody does', () =>

@@ -7,7 +7,7 @@
  */
 import { type Connection, connect } from '../../admin/mod.ts';
 import type { Credentials } from '../../client/mod.ts';
-import { signing } from '../../remoting/mod.ts';
+import { signing } from '../../network/remoting/mod.ts';
 import type { Timer } from '../../runtime/mod.ts';
 import { ApiError } from '../api/api-error.ts';
 

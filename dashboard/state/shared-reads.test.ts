@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { sleep } from '../../runtime/mod.ts';
-import { simulated } from '../../simulation/mod.ts';
+import { simulated } from '../../test/simulation/mod.ts';
 import { SharedReads } from './shared-reads.ts';
 
 test('viewers of one thing share a read until it is old or the cluster was changed', () =>

@@ -1,6 +1,7 @@
 /** The rates and the lag of each tenant's topics and groups. */
-import { indexOwners } from '../../access/mod.ts';
+
 import type { GroupRow, Tables, TopicRow } from '../../admin/mod.ts';
+import { indexOwners } from '../../network/access/mod.ts';
 import type { TenantInfo } from '../../protocol/bodies/mod.ts';
 import { type Figures, sumOf } from './history.ts';
 

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { ownVersion } from '../../command/mod.ts';
+import { ownVersion } from '../../runtime/command/mod.ts';
 import type { Address } from '../../runtime/mod.ts';
 import { type Prepared, prepare } from './cluster.ts';
 

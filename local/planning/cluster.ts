@@ -2,7 +2,7 @@
  * Turns a manifest into the processes that a supervisor runs: the operator's schemas and builders
  * make the objects, and their pods become processes.
  */
-import { CommandError, DEFAULT_ADDRESS, EARLIER_VERSIONS, ownVersion } from '../../command/mod.ts';
+
 import {
   brokenAdmissions,
   type ComponentManifest,
@@ -15,6 +15,12 @@ import {
   type Rendered,
   readManifest,
 } from '../../manifest/mod.ts';
+import {
+  CommandError,
+  DEFAULT_ADDRESS,
+  EARLIER_VERSIONS,
+  ownVersion,
+} from '../../runtime/command/mod.ts';
 import { type Address, formatAddress } from '../../runtime/mod.ts';
 import { type LocalProcess, localProcesses } from '../pods/local-process.ts';
 import {

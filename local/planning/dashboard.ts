@@ -2,7 +2,6 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { CommandError, DEFAULT_NAME_SERVER } from '../../command/mod.ts';
 import {
   type Components,
   DASHBOARD_PORT,
@@ -15,6 +14,7 @@ import {
   type Rendered,
   SECRET_FOLDERS,
 } from '../../manifest/mod.ts';
+import { CommandError, DEFAULT_NAME_SERVER } from '../../runtime/command/mod.ts';
 import { type Address, formatAddress } from '../../runtime/mod.ts';
 import type { LocalProcess } from '../pods/local-process.ts';
 import type { Networks } from '../pods/networks.ts';

@@ -3,8 +3,8 @@
  * stops anything, because a server that cannot listen would exit right after it starts.
  */
 
-import { CommandError } from '../../command/mod.ts';
-import { environmentName, parseProperties } from '../../config/mod.ts';
+import { CommandError } from '../../runtime/command/mod.ts';
+import { environmentName, parseProperties } from '../../runtime/config/mod.ts';
 import { type Address, formatAddress } from '../../runtime/mod.ts';
 import type { LocalProcess } from '../pods/local-process.ts';
 import { isRunning } from '../process-identity.ts';

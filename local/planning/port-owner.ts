@@ -2,8 +2,8 @@
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { CommandError, hint } from '../../command/mod.ts';
 import { formatIp } from '../../protocol/mod.ts';
+import { CommandError, hint } from '../../runtime/command/mod.ts';
 import { type Address, formatAddress } from '../../runtime/mod.ts';
 import { StateFolder } from '../state-folder.ts';
 

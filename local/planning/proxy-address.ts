@@ -4,8 +4,8 @@
  * gives another address.
  */
 
-import { DEFAULT_NAME_SERVER } from '../../command/mod.ts';
 import { PROXY_PORTS } from '../../manifest/mod.ts';
+import { DEFAULT_NAME_SERVER } from '../../runtime/command/mod.ts';
 import { type Address, formatAddress } from '../../runtime/mod.ts';
 import type { Networks } from '../pods/networks.ts';
 import type { Pod } from '../pods/pods.ts';

@@ -5,8 +5,6 @@
 import { createHash } from 'node:crypto';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { CommandError } from '../../command/mod.ts';
-import { environmentName } from '../../config/mod.ts';
 import {
   type ConfigMap,
   type Container,
@@ -14,6 +12,8 @@ import {
   type Probe,
   type Rendered,
 } from '../../manifest/mod.ts';
+import { CommandError } from '../../runtime/command/mod.ts';
+import { environmentName } from '../../runtime/config/mod.ts';
 import type { Networks, PodNetwork } from './networks.ts';
 import type { Pod } from './pods.ts';
 import { hostNames, type Substitute, substitution } from './substitution.ts';

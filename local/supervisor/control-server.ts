@@ -1,6 +1,6 @@
 /** Takes requests for a supervisor on a socket in its cluster's folder, one per connection. */
 import { createServer, type Socket } from 'node:net';
-import { exitNameOf, explain } from '../../command/mod.ts';
+import { exitNameOf, explain } from '../../runtime/command/mod.ts';
 import type { StateFolder } from '../state-folder.ts';
 import { type Message, onLines, type Request, sendLine } from './messages.ts';
 import type { Supervisor } from './supervisor.ts';

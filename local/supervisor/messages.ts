@@ -1,7 +1,7 @@
 /** The messages between a command and the supervisor of a cluster: JSON lines on a socket. */
 
 import type { Duplex } from 'node:stream';
-import type { ExitName } from '../../command/mod.ts';
+import type { ExitName } from '../../runtime/command/mod.ts';
 import type { Desired } from '../state-folder.ts';
 import type { PodState, PodStatus } from './pod-process.ts';
 

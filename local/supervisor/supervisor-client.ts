@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
-import { CommandError, hint, ownVersion } from '../../command/mod.ts';
+import { CommandError, hint, ownVersion } from '../../runtime/command/mod.ts';
 import { isRunning, type ProcessIdentity } from '../process-identity.ts';
 import type { StateFolder } from '../state-folder.ts';
 import { type ClusterStatus, type Message, onLines, type Request, sendLine } from './messages.ts';

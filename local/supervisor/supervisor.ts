@@ -4,7 +4,7 @@
  *
  * Changes are made one at a time, in the order of the requests; a kill does not wait.
  */
-import { CommandError } from '../../command/mod.ts';
+import { CommandError } from '../../runtime/command/mod.ts';
 import { formatAddress } from '../../runtime/mod.ts';
 import type { LocalProcess } from '../pods/local-process.ts';
 import type { ProcessIdentity } from '../process-identity.ts';

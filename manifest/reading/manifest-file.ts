@@ -3,8 +3,8 @@
  * its components. The result has all defaults. Fields that would have no effect are refused.
  */
 import { type Document, isMap, type LineCounter } from 'yaml';
-import { findNearest } from '../../config/mod.ts';
-import { parseYaml } from '../../config/yaml/mod.ts';
+import { findNearest } from '../../runtime/config/mod.ts';
+import { parseYaml } from '../../runtime/config/yaml/mod.ts';
 import type { Reference } from '../fields/references.ts';
 import type { BrokerSet } from '../kinds/broker-set.ts';
 import { childrenOf } from '../kinds/cluster-children.ts';

@@ -1,6 +1,6 @@
 /** The `broker.conf` of a group, from the fields of its BrokerSet. */
 
-import { environmentName } from '../../config/mod.ts';
+import { environmentName } from '../../runtime/config/mod.ts';
 import { hasServerUser } from '../fields/access.ts';
 import type { SiteSpec } from '../fields/site.ts';
 import {

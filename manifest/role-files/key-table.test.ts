@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { flag, integer, type Schema, text } from '../../config/mod.ts';
+import { flag, integer, type Schema, text } from '../../runtime/config/mod.ts';
 import { keyTable } from './key-table.ts';
 import { restartHash } from './role-file.ts';
 

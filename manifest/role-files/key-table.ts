@@ -5,7 +5,13 @@
  * The table is that of this version. A process of another version may have other options, so the
  * operator sends a process only the keys that the process itself lists.
  */
-import { ConfigError, type Host, loadConfig, type Options, type Schema } from '../../config/mod.ts';
+import {
+  ConfigError,
+  type Host,
+  loadConfig,
+  type Options,
+  type Schema,
+} from '../../runtime/config/mod.ts';
 
 export type Properties = Readonly<Record<string, string>>;
 

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { parseProperties } from '../../config/mod.ts';
+import { parseProperties } from '../../runtime/config/mod.ts';
 import { readManifest } from '../reading/manifest-file.ts';
 import { brokerProperties } from './broker-conf.ts';
 import { controllerProperties } from './controller-conf.ts';

@@ -1,6 +1,6 @@
 /** The file of a role: properties, as in `broker.conf`, or JSON if its name ends with `.json`. */
 import { createHash } from 'node:crypto';
-import { formatProperties, parseProperties } from '../../config/mod.ts';
+import { formatProperties, parseProperties } from '../../runtime/config/mod.ts';
 import type { KeyTable, Properties } from './key-table.ts';
 
 /** Folders in a container. */

@@ -1,9 +1,9 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { sleep } from '../../runtime/mod.ts';
-import { simulated } from '../../simulation/mod.ts';
 import { BROKER, slowBroker } from '../../test/fakes/operator/slow-broker.ts';
 import { runsOf } from '../../test/levels/level.ts';
+import { simulated } from '../../test/simulation/mod.ts';
 import { AnswerTimeouts } from './call-kinds.ts';
 import { liveAccess } from './live-access.ts';
 

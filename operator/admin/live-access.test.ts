@@ -1,7 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
-import { BROKER_A, BROKER_B, NAME_SERVER, singleBrokers } from '../../simulation/clusters/specs.ts';
-import { simulated } from '../../simulation/mod.ts';
 import {
   BROKER_AT,
   type BrokerWorld,
@@ -9,6 +6,14 @@ import {
   sendHeader,
   withBroker,
 } from '../../test/fakes/broker-world.ts';
+import { SimulatedCluster } from '../../test/simulation/clusters/simulated-cluster.ts';
+import {
+  BROKER_A,
+  BROKER_B,
+  NAME_SERVER,
+  singleBrokers,
+} from '../../test/simulation/clusters/specs.ts';
+import { simulated } from '../../test/simulation/mod.ts';
 import type { ClusterAccess } from './cluster-access.ts';
 import type { TopicSettings } from './facts.ts';
 import { liveAccess } from './live-access.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { DirectAdmin, newGroupConfig } from '../../client/mod.ts';
-import { BROKER_A, BROKER_B } from '../../simulation/clusters/specs.ts';
 import { withAdminWorld } from '../../test/fakes/admin-world.ts';
 import { byLevel } from '../../test/levels/level.ts';
+import { BROKER_A, BROKER_B } from '../../test/simulation/clusters/specs.ts';
 import { copyGroups } from './metadata-copy.ts';
 
 const LIMITS = { connectTimeoutMs: 1000, callTimeoutMs: 5000, connectionsMax: 4 };

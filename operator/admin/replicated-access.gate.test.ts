@@ -1,7 +1,7 @@
 /** The answers of real controllers and brokers, on simulated hosts. */
 
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
+import { SimulatedCluster } from '../../test/simulation/clusters/simulated-cluster.ts';
 import type { ClusterAccess } from './cluster-access.ts';
 import type { ReplicaSet } from './facts.ts';
 import { liveAccess } from './live-access.ts';

@@ -2,8 +2,9 @@
  * Applies `spec.monitoring.alerts` to the rules of a cluster. A setting that cannot be used is reported,
  * and all others still apply. Pure. The chart does the same for the operator's alerts, in `_alerts.tpl`.
  */
-import { findNearest } from '../../config/mod.ts';
+
 import type { AlertTuning, AlertTunings } from '../../manifest/mod.ts';
+import { findNearest } from '../../runtime/config/mod.ts';
 import { type AlertRule, alertsIn, type RuleGroup, type Threshold } from './rule.ts';
 import { clusterRules, operatorRules } from './tables.ts';
 

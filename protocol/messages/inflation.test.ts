@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { simulated } from '../../simulation/mod.ts';
+import { simulated } from '../../test/simulation/mod.ts';
 import { compress } from './compression.ts';
 import { inflateInTurn } from './inflation.ts';
 

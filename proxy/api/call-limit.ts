@@ -4,7 +4,7 @@
  * reserve fills, each connection may use less of it. This keeps batches from crowding out single
  * messages.
  */
-import type { NoteRefusal } from '../../remoting/mod.ts';
+import type { NoteRefusal } from '../../network/remoting/mod.ts';
 import { type Address, formatAddress } from '../../runtime/mod.ts';
 import { StatusError } from './status.ts';
 

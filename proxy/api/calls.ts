@@ -1,5 +1,5 @@
 /** The calls of `MessagingService` that are served, one row each, and the type of their handlers. */
-import type { Call } from '../../grpc/mod.ts';
+import type { Call } from '../../network/grpc/mod.ts';
 import { WireWriter } from '../../protocol/mod.ts';
 import {
   apiMessage,

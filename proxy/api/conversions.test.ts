@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { compress, decodeRecord, encodeRecord, parseIp } from '../../protocol/mod.ts';
-import { simulated } from '../../simulation/mod.ts';
+import { simulated } from '../../test/simulation/mod.ts';
 import { filterOf } from './checks.ts';
 import { ENCODING, FILTER_TYPE } from './messages.ts';
 import { findPlainBody, toApiMessage } from './stored-message.ts';

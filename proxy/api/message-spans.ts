@@ -1,7 +1,8 @@
 /** The trace spans that a proxy records. Each covers the time that a message spends in the proxy. */
+
+import type { Span, SpanExport } from '../../network/telemetry/mod.ts';
 import { PROPERTY, type Properties, parseProperties, TRACE_PARENT } from '../../protocol/mod.ts';
 import type { Address, Clock } from '../../runtime/mod.ts';
-import type { Span, SpanExport } from '../../telemetry/mod.ts';
 import type { Status } from './messages.ts';
 import { codeName, OK } from './status.ts';
 

@@ -1,4 +1,11 @@
 /** The status in the body of each response. The status of gRPC itself stays OK. */
+
+import {
+  INTERNAL_ERROR,
+  type Outgoing,
+  RemoteRefusal,
+  refusalOf,
+} from '../../network/remoting/mod.ts';
 import {
   Failure,
   MalformedFrame,
@@ -6,7 +13,6 @@ import {
   responseCodeName,
   responseCodes,
 } from '../../protocol/mod.ts';
-import { INTERNAL_ERROR, type Outgoing, RemoteRefusal, refusalOf } from '../../remoting/mod.ts';
 import { type InternalErrors, NetworkError } from '../../runtime/mod.ts';
 import type { Status } from './messages.ts';
 

@@ -1,12 +1,12 @@
 import { createHmac } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { GRPC_STATUS, GrpcClient } from '../../grpc/mod.ts';
+import { GRPC_STATUS, GrpcClient } from '../../network/grpc/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
-import { SimulatedCollector } from '../../simulation/clusters/collector.ts';
-import { withProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
 import { ADMIN } from '../../test/cluster/spec.ts';
 import { withClosedCluster } from '../../test/fakes/closed-cluster.ts';
 import { METRICS_PATH } from '../../test/opentelemetry/otlp.ts';
+import { SimulatedCollector } from '../../test/simulation/clusters/collector.ts';
+import { withProxiedCluster } from '../../test/simulation/clusters/proxied-cluster.ts';
 
 const RELAY = [
   'metricCollectorMode=proxy',

@@ -5,9 +5,9 @@
  * Bounds: `WAITING_MAX` requests wait for the one connection. Further ones are refused, and their
  * clients export again later.
  */
-import { type Call, GRPC_STATUS, type Method } from '../../grpc/mod.ts';
+import { type Call, GRPC_STATUS, type Method } from '../../network/grpc/mod.ts';
+import { Collector, EXPORT_PATHS } from '../../network/telemetry/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
-import { Collector, EXPORT_PATHS } from '../../telemetry/mod.ts';
 import { CODE, statusOf } from '../api/status.ts';
 import type { ProxyConfig } from '../config.ts';
 

@@ -1,5 +1,6 @@
 /** Passes the requests of brokers to a gRPC client, as commands on its telemetry stream. */
-import type { Call } from '../../grpc/mod.ts';
+import type { Call } from '../../network/grpc/mod.ts';
+import { answer, type ClientConnection } from '../../network/remoting/mod.ts';
 import {
   type ConsumerData,
   consumeResult,
@@ -15,7 +16,6 @@ import {
   parseProperties,
   responseCodes,
 } from '../../protocol/mod.ts';
-import { answer, type ClientConnection } from '../../remoting/mod.ts';
 import { type Clock, type InternalErrors } from '../../runtime/mod.ts';
 import { calls, type Request, type Response, respond } from '../api/calls.ts';
 import type { Settings } from '../api/messages.ts';

@@ -12,7 +12,7 @@ import {
   send,
   TOPIC,
   withProxiedCluster,
-} from '../../simulation/clusters/proxied-cluster.ts';
+} from '../../test/simulation/clusters/proxied-cluster.ts';
 import { CLIENT_TYPE } from '../api/messages.ts';
 
 const BROKER = 'broker-0:10911';

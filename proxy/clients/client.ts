@@ -4,7 +4,8 @@
  * right client. Closing the connections ends the client's long polls (ADR 17).
  */
 
-import type { Call } from '../../grpc/mod.ts';
+import type { Call } from '../../network/grpc/mod.ts';
+import type { RemotingClient } from '../../network/remoting/mod.ts';
 import { type ConsumerData, heartbeatData } from '../../protocol/bodies/mod.ts';
 import {
   brokerRequests,
@@ -13,7 +14,6 @@ import {
   languageCode,
   versionNumber,
 } from '../../protocol/mod.ts';
-import type { RemotingClient } from '../../remoting/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import type { CallContext } from '../api/calls.ts';
 import { filterOf } from '../api/checks.ts';

@@ -5,9 +5,9 @@
  * limit, clients that have left are removed first. Then the connection that uses the most memory loses
  * its oldest clients.
  */
-import { type Call, GRPC_STATUS } from '../../grpc/mod.ts';
+import { type Call, GRPC_STATUS } from '../../network/grpc/mod.ts';
+import type { NoteRefusal } from '../../network/remoting/mod.ts';
 import { CLIENT_USER } from '../../protocol/mod.ts';
-import type { NoteRefusal } from '../../remoting/mod.ts';
 import { assert, type Clock, formatAddress, Lanes, Shares, type Timer } from '../../runtime/mod.ts';
 import { type CallContext, calls, respond } from '../api/calls.ts';
 import type { Settings } from '../api/messages.ts';

@@ -2,9 +2,10 @@
  * The lite topics that a client has subscribed to through this proxy. Brokers keep subscriptions only
  * in memory, and clients repeat them every 30 seconds. With this copy a new master gets them at once.
  */
+
+import type { RemotingClient } from '../../network/remoting/mod.ts';
 import { type LiteSubscription, liteSubscriptions } from '../../protocol/bodies/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
-import type { RemotingClient } from '../../remoting/mod.ts';
 
 /** The copy expires after three missed repeats. The client then probably uses another proxy. */
 const CURRENT_MS = 95_000;

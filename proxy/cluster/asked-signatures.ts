@@ -5,7 +5,7 @@
  * remoting signature is new, and a round trip for each would make a connection slow. So a right one
  * signs its connection in for that same time.
  */
-import type { Claim } from '../../access/mod.ts';
+import type { Claim } from '../../network/access/mod.ts';
 import type { StoredUser } from '../../protocol/bodies/mod.ts';
 import { type Command, SIGNATURE, signedTextsOf } from '../../protocol/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';

@@ -1,12 +1,6 @@
 /** The proxy's view of the cluster behind it: masters, topics and consumer groups. */
 
 import {
-  type SubscriptionGroupConfig,
-  subscriptionGroupConfig,
-  topicConfig,
-} from '../../protocol/bodies/mod.ts';
-import { brokerRequests, CLIENT_USER, TOOLS_GROUP } from '../../protocol/mod.ts';
-import {
   NameServerClient,
   type Outgoing,
   RemotingClient,
@@ -16,7 +10,13 @@ import {
   SilenceWatch,
   type TypedRequest,
   type TypedRow,
-} from '../../remoting/mod.ts';
+} from '../../network/remoting/mod.ts';
+import {
+  type SubscriptionGroupConfig,
+  subscriptionGroupConfig,
+  topicConfig,
+} from '../../protocol/bodies/mod.ts';
+import { brokerRequests, CLIENT_USER, TOOLS_GROUP } from '../../protocol/mod.ts';
 import { formatAddress, type InternalErrors, type Runtime } from '../../runtime/mod.ts';
 import { ignoreFailure, StatusError } from '../api/status.ts';
 import type { MessageType } from '../api/stored-message.ts';

@@ -3,8 +3,8 @@
  * memory, the proxy refuses to fetch from these topics. A refused consumer asks again.
  */
 
+import type { SharedLimits } from '../../network/remoting/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
-import type { SharedLimits } from '../../remoting/mod.ts';
 import { type Clock, sleep } from '../../runtime/mod.ts';
 
 const LARGE_BYTES = 1_048_576;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { RemoteRefusal } from '../../network/remoting/mod.ts';
 import { responseCodes } from '../../protocol/mod.ts';
-import { RemoteRefusal } from '../../remoting/mod.ts';
-import { simulated } from '../../simulation/mod.ts';
+import { simulated } from '../../test/simulation/mod.ts';
 import { Masters } from './masters.ts';
 
 /** Name servers that name another master each time that they are asked. */

@@ -2,9 +2,10 @@
  * Finds the master of each broker group, and retries calls while a group changes its master. The master
  * may be at the other site. A group's "reader" is its master, or else its slave with the lowest id.
  */
+
+import { type NameServerClient, RemoteRefusal } from '../../network/remoting/mod.ts';
 import { clusterInfo, servingBrokers } from '../../protocol/bodies/mod.ts';
 import { Failure, MASTER_ID, nameServerRequests, responseCodes } from '../../protocol/mod.ts';
-import { type NameServerClient, RemoteRefusal } from '../../remoting/mod.ts';
 import { type Clock, NetworkError, sleep } from '../../runtime/mod.ts';
 import { quoted } from '../api/status.ts';
 import { Cache } from './cache.ts';

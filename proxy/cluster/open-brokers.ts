@@ -3,9 +3,10 @@
  * users, so a proxy that has missed its file would serve everybody. A proxy whose settings do not name
  * authentication therefore calls only brokers that have said that they are not secured.
  */
+
+import type { RemotingClient } from '../../network/remoting/mod.ts';
 import { userList } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, Failure, responseCodes } from '../../protocol/mod.ts';
-import type { RemotingClient } from '../../remoting/mod.ts';
 import { type Runtime, SampledWarning } from '../../runtime/mod.ts';
 import { Cache } from './cache.ts';
 

@@ -5,8 +5,9 @@
  *
  * Bound: one probe at a time for each broker group. Probes end if no receive has asked for `UNUSED_MS`.
  */
+
+import { probeOf, type RemotingClient } from '../../network/remoting/mod.ts';
 import { TOOLS_GROUP } from '../../protocol/mod.ts';
-import { probeOf, type RemotingClient } from '../../remoting/mod.ts';
 import { type Clock, type InternalErrors, sleep } from '../../runtime/mod.ts';
 import { ignoreFailure } from '../api/status.ts';
 import { isUnavailable, type Masters } from './masters.ts';

@@ -4,7 +4,7 @@ import {
   GROUP,
   TOPIC,
   withProxiedCluster,
-} from '../../simulation/clusters/proxied-cluster.ts';
+} from '../../test/simulation/clusters/proxied-cluster.ts';
 import { MESSAGE_TYPE, QUEUE_PERMISSION } from '../api/messages.ts';
 import { routeHandlers } from './route-handlers.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { ProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
+import type { ProxiedCluster } from '../../test/simulation/clusters/proxied-cluster.ts';
 import {
   ack,
   deliveries,
@@ -9,9 +9,9 @@ import {
   send,
   TOPIC,
   withProxiedCluster,
-} from '../../simulation/clusters/proxied-cluster.ts';
-import { singleBroker } from '../../simulation/clusters/specs.ts';
-import type { Host } from '../../simulation/mod.ts';
+} from '../../test/simulation/clusters/proxied-cluster.ts';
+import { singleBroker } from '../../test/simulation/clusters/specs.ts';
+import type { Host } from '../../test/simulation/mod.ts';
 
 /** Resolves with the master when a new slave has its log. */
 async function addSlave(cluster: ProxiedCluster): Promise<Host> {

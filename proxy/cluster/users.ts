@@ -1,5 +1,5 @@
 /** The users of the cluster, as its brokers know them. */
-import { ConfiguredUsers, isWithheld, makeUnusablePassword } from '../../access/mod.ts';
+import { ConfiguredUsers, isWithheld, makeUnusablePassword } from '../../network/access/mod.ts';
 import { aclInfo, type StoredUser, userInfo } from '../../protocol/bodies/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
 import { type Random, type Runtime, SampledWarning } from '../../runtime/mod.ts';

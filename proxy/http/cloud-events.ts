@@ -3,7 +3,7 @@
  * layout of the RocketMQ binding in the CloudEvents SDK for Java: each attribute is a property with
  * the prefix `CE_`, and `CE_contenttype` says what the body is.
  */
-import type { RequestHead } from '../../grpc/mod.ts';
+import type { RequestHead } from '../../network/grpc/mod.ts';
 import { quoted, StatusError } from '../api/status.ts';
 import { decodeJson, decodeText } from './decoding.ts';
 import type { Pair } from './fields.ts';

@@ -1,7 +1,7 @@
 /** The errors of the HTTP interface. Their codes are those of gRPC, and a few that only HTTP needs. */
-import type { HttpCall, RefusalStatus, ResponseHeaders } from '../../grpc/mod.ts';
+import type { HttpCall, RefusalStatus, ResponseHeaders } from '../../network/grpc/mod.ts';
+import { INTERNAL_ERROR } from '../../network/remoting/mod.ts';
 import type { Fate } from '../../protocol/mod.ts';
-import { INTERNAL_ERROR } from '../../remoting/mod.ts';
 import type { Status } from '../api/messages.ts';
 import { CODE, codeName } from '../api/status.ts';
 

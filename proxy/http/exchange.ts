@@ -2,7 +2,7 @@
  * Wraps an HTTP request so that it looks like a gRPC call to the shared handlers. Each received message
  * is written to the client as JSON at once, so that the memory budget counts the message.
  */
-import { type Call, GRPC_STATUS, type HttpCall } from '../../grpc/mod.ts';
+import { type Call, GRPC_STATUS, type HttpCall } from '../../network/grpc/mod.ts';
 import type { Address } from '../../runtime/mod.ts';
 import { calls } from '../api/calls.ts';
 import type { ApiMessage } from '../api/messages.ts';

@@ -1,5 +1,5 @@
 /** The type of a row in the table of HTTP operations, and the input of its handler. */
-import type { RequestHead } from '../../grpc/mod.ts';
+import type { RequestHead } from '../../network/grpc/mod.ts';
 import type { UniqueKeys } from '../../protocol/mod.ts';
 import type { Clock, Random } from '../../runtime/mod.ts';
 import type { CallContext, Handlers } from '../api/calls.ts';

@@ -1,14 +1,14 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { ApiClient, ApiRequest } from '../../simulation/clients/api-client.ts';
-import type { ProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
+import type { ApiClient, ApiRequest } from '../../test/simulation/clients/api-client.ts';
+import type { ProxiedCluster } from '../../test/simulation/clusters/proxied-cluster.ts';
 import {
   message,
   type ProxiedOptions,
   receive as receiveByGrpc,
   send,
   withProxiedCluster,
-} from '../../simulation/clusters/proxied-cluster.ts';
+} from '../../test/simulation/clusters/proxied-cluster.ts';
 import { receive as receiveRow } from './receives.ts';
 
 type Received = ReturnType<typeof receiveRow.response.read>['messages'][number];

@@ -1,7 +1,7 @@
 /** Many consumers behind one address, and broker groups that fail while they wait. */
 import { expect, test } from 'vitest';
-import type { ApiClient } from '../../simulation/clients/api-client.ts';
-import { GROUP, withProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
+import type { ApiClient } from '../../test/simulation/clients/api-client.ts';
+import { GROUP, withProxiedCluster } from '../../test/simulation/clusters/proxied-cluster.ts';
 
 const ON = { proxySettings: ['httpEnabled=true'] };
 

@@ -1,5 +1,5 @@
 /** The operations that send. Each builds the request of gRPC's SendMessage, whose handler checks it. */
-import type { RequestHead } from '../../grpc/mod.ts';
+import type { RequestHead } from '../../network/grpc/mod.ts';
 import { type ApiMessage, apiMessage, type Resource, type Status } from '../api/messages.ts';
 import type { Written } from '../api/protobuf.ts';
 import { statedFate } from '../api/send-status.ts';

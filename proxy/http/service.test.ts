@@ -1,8 +1,8 @@
 /** What holds for every row of the table of operations. */
 import { describe, expect, test } from 'vitest';
-import { type ApiRequest, encodeRequest } from '../../simulation/clients/api-client.ts';
-import type { ProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
-import { withProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
+import { type ApiRequest, encodeRequest } from '../../test/simulation/clients/api-client.ts';
+import type { ProxiedCluster } from '../../test/simulation/clusters/proxied-cluster.ts';
+import { withProxiedCluster } from '../../test/simulation/clusters/proxied-cluster.ts';
 import { describeApi } from './openapi.ts';
 import { type OperationName, operations } from './operations.ts';
 

@@ -8,7 +8,7 @@ import type {
   HttpService,
   LateAnswer,
   RefusalStatus,
-} from '../../grpc/mod.ts';
+} from '../../network/grpc/mod.ts';
 import { uniqueKeys } from '../../protocol/mod.ts';
 import { OVERLOAD_REASON, type Runtime } from '../../runtime/mod.ts';
 import type { ProxyAccess } from '../access.ts';

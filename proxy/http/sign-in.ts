@@ -3,7 +3,7 @@
  * if the connection has that user's certificate. `ProxyAccess` checks the request like a gRPC call.
  */
 import { createHmac, timingSafeEqual } from 'node:crypto';
-import type { HttpCall } from '../../grpc/mod.ts';
+import type { HttpCall } from '../../network/grpc/mod.ts';
 import type { Shown } from '../access.ts';
 import type { ProxyConfig } from '../config.ts';
 

@@ -1,8 +1,9 @@
 /** gRPC pulls keep their promises while masters change under load. */
 import { expect, test } from 'vitest';
 import { sleep } from '../../runtime/mod.ts';
-import { unmetDemands } from '../../simulation/checks/liveness.ts';
-import { GrpcClient } from '../../simulation/clients/grpc-client.ts';
+import { addressesOf, serversOf } from '../../test/cluster/running-cluster.ts';
+import { unmetDemands } from '../../test/simulation/checks/liveness.ts';
+import { GrpcClient } from '../../test/simulation/clients/grpc-client.ts';
 import {
   codeOf,
   GROUP,
@@ -10,13 +11,12 @@ import {
   pull,
   send,
   TOPIC,
-} from '../../simulation/clusters/proxied-cluster.ts';
-import { SMALL_FILES } from '../../simulation/clusters/servers.ts';
-import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
-import { injectFaults } from '../../simulation/faults/fault-injector.ts';
-import { GroupClient } from '../../simulation/life/group-client.ts';
-import { replay, seeds } from '../../simulation/seeds.ts';
-import { addressesOf, serversOf } from '../../test/cluster/running-cluster.ts';
+} from '../../test/simulation/clusters/proxied-cluster.ts';
+import { SMALL_FILES } from '../../test/simulation/clusters/servers.ts';
+import { SimulatedCluster } from '../../test/simulation/clusters/simulated-cluster.ts';
+import { injectFaults } from '../../test/simulation/faults/fault-injector.ts';
+import { GroupClient } from '../../test/simulation/life/group-client.ts';
+import { replay, seeds } from '../../test/simulation/seeds.ts';
 
 const SEEDS = seeds({ quick: 1, gate: 2, search: 50 });
 

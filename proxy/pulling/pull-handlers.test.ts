@@ -1,8 +1,9 @@
 /** What a gRPC consumer that keeps its own offsets can rely on. */
 import { expect, test } from 'vitest';
 import { brokerRequests } from '../../protocol/mod.ts';
-import { GrpcClient, type RequestOf } from '../../simulation/clients/grpc-client.ts';
-import type { ProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
+import { StaticTopic } from '../../test/fakes/static-topic.ts';
+import { GrpcClient, type RequestOf } from '../../test/simulation/clients/grpc-client.ts';
+import type { ProxiedCluster } from '../../test/simulation/clusters/proxied-cluster.ts';
 import {
   codeOf,
   GROUP,
@@ -12,8 +13,7 @@ import {
   send,
   TOPIC,
   withProxiedCluster,
-} from '../../simulation/clusters/proxied-cluster.ts';
-import { StaticTopic } from '../../test/fakes/static-topic.ts';
+} from '../../test/simulation/clusters/proxied-cluster.ts';
 import { CLIENT_TYPE, FILTER_TYPE, OFFSET_POLICY } from '../api/messages.ts';
 
 const messageQueue = { topic: TOPIC, id: 1, broker: { name: 'broker-0' } };

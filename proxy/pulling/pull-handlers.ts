@@ -1,6 +1,7 @@
 /** The calls of consumers that keep their own offsets: pull, commit, and look up offsets. */
+
+import { RemoteRefusal } from '../../network/remoting/mod.ts';
 import { brokerRequests, responseCodes } from '../../protocol/mod.ts';
-import { RemoteRefusal } from '../../remoting/mod.ts';
 import type { Handlers, Request } from '../api/calls.ts';
 import { groupName } from '../api/checks.ts';
 import { OFFSET_POLICY } from '../api/messages.ts';

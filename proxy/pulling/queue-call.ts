@@ -5,8 +5,13 @@
  * of its log trusts only offsets that it has given to the same client (`broker/clients/lost-offsets/readers.ts`).
  */
 
+import {
+  RemoteRefusal,
+  type Reply,
+  type TypedRequest,
+  type TypedRow,
+} from '../../network/remoting/mod.ts';
 import { CLIENT_ID, EXACT_NAME, Failure, responseCodes } from '../../protocol/mod.ts';
-import { RemoteRefusal, type Reply, type TypedRequest, type TypedRow } from '../../remoting/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import type { CallLimit } from '../api/call-limit.ts';
 import type { CallContext, Request } from '../api/calls.ts';

@@ -1,6 +1,6 @@
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import type { RequestOf } from '../../simulation/clients/grpc-client.ts';
+import type { RequestOf } from '../../test/simulation/clients/grpc-client.ts';
 import {
   ack,
   codeOf,
@@ -13,7 +13,7 @@ import {
   send,
   TOPIC,
   withProxiedCluster,
-} from '../../simulation/clusters/proxied-cluster.ts';
+} from '../../test/simulation/clusters/proxied-cluster.ts';
 import { COMPACTING } from '../../test/stores/compacted-world.ts';
 import { CLIENT_TYPE, ENCODING, FILTER_TYPE, MESSAGE_TYPE } from '../api/messages.ts';
 

@@ -1,4 +1,6 @@
 /** The pop of a lite consumer from one broker. */
+
+import type { CallOptions } from '../../network/remoting/mod.ts';
 import {
   brokerRequests,
   type Command,
@@ -7,7 +9,6 @@ import {
   parseProperties,
   type RequestHeader,
 } from '../../protocol/mod.ts';
-import type { CallOptions } from '../../remoting/mod.ts';
 import type { CallContext } from '../api/calls.ts';
 import type { Client } from '../clients/client.ts';
 import { sendSubscription } from '../clients/lite-subscription.ts';

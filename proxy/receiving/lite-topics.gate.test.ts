@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { GrpcClient } from '../../simulation/clients/grpc-client.ts';
-import type { ProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
+import type { GrpcClient } from '../../test/simulation/clients/grpc-client.ts';
+import type { ProxiedCluster } from '../../test/simulation/clusters/proxied-cluster.ts';
 import {
   ack,
   codeOf,
@@ -11,8 +11,8 @@ import {
   receive,
   send,
   withProxiedCluster,
-} from '../../simulation/clusters/proxied-cluster.ts';
-import { singleBroker } from '../../simulation/clusters/specs.ts';
+} from '../../test/simulation/clusters/proxied-cluster.ts';
+import { singleBroker } from '../../test/simulation/clusters/specs.ts';
 
 const topic = { name: 'sessions' };
 const [PARTIAL_ADD, LITE_SIMPLE_CONSUMER] = [0, 6];

@@ -6,9 +6,9 @@
  * If a client goes silent, its leases are left to expire and are not released. The client may have
  * moved to another proxy and may still work on the messages.
  */
-import type { Call } from '../../grpc/mod.ts';
+import type { Call } from '../../network/grpc/mod.ts';
+import type { NoteRefusal } from '../../network/remoting/mod.ts';
 import { ORDERED_REVIVE_QUEUE } from '../../protocol/mod.ts';
-import type { NoteRefusal } from '../../remoting/mod.ts';
 import { type Clock, type Runtime, type Timer } from '../../runtime/mod.ts';
 import { StatusError, statusFor } from '../api/status.ts';
 import type { Client } from '../clients/client.ts';

@@ -3,6 +3,7 @@
  * from the client's session, so any proxy can serve any receive.
  */
 
+import { RemoteRefusal } from '../../network/remoting/mod.ts';
 import { groupAttribute, type SubscriptionGroupConfig } from '../../protocol/bodies/mod.ts';
 import {
   brokerRequests,
@@ -14,7 +15,6 @@ import {
   responseCodes,
   SYS_FLAG,
 } from '../../protocol/mod.ts';
-import { RemoteRefusal } from '../../remoting/mod.ts';
 import type { Clock, DueSteps, Random } from '../../runtime/mod.ts';
 import type { CallLimit } from '../api/call-limit.ts';
 import { type CallContext, calls, type Request, type Response, respond } from '../api/calls.ts';

@@ -3,7 +3,7 @@
  * and consumer groups take turns. So a consumer that returns all its messages at once delays no other
  * group.
  */
-import type { NoteRefusal } from '../../remoting/mod.ts';
+import type { NoteRefusal } from '../../network/remoting/mod.ts';
 import { type Clock, Lanes } from '../../runtime/mod.ts';
 import { StatusError } from '../api/status.ts';
 

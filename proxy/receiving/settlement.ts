@@ -3,6 +3,8 @@
  * dead letter. Clients acknowledge each message in its own call, so the acknowledgements of one
  * turn are merged into one request per broker, group and topic.
  */
+
+import type { NoteRefusal, Reply, TypedRequest, TypedRow } from '../../network/remoting/mod.ts';
 import { type BatchAck, batchAck, encodeAckBits } from '../../protocol/bodies/mod.ts';
 import {
   brokerRequests,
@@ -11,7 +13,6 @@ import {
   type PopHandle,
   realTopicOf,
 } from '../../protocol/mod.ts';
-import type { NoteRefusal, Reply, TypedRequest, TypedRow } from '../../remoting/mod.ts';
 import { type Clock, endOfTurn } from '../../runtime/mod.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { ReceiptHandle } from './receipt-handle.ts';

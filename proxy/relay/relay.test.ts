@@ -6,7 +6,11 @@ import {
   nameServerRequests,
   responseCodes,
 } from '../../protocol/mod.ts';
-import { GROUP, TOPIC, withProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
+import {
+  GROUP,
+  TOPIC,
+  withProxiedCluster,
+} from '../../test/simulation/clusters/proxied-cluster.ts';
 
 const PROXY = 'proxy0:8080';
 const { SEND_MESSAGE_V2, HEART_BEAT, GET_CONSUMER_LIST_BY_GROUP } = brokerRequests;

@@ -1,4 +1,13 @@
 /** Serves remoting clients that use the proxy as their name server, by passing their requests on. */
+
+import {
+  answer,
+  type Dispatcher,
+  heldBytesOf,
+  type NoteRefusal,
+  type Outgoing,
+  type ServerConnection,
+} from '../../network/remoting/mod.ts';
 import {
   type BodyLimit,
   brokerRequests,
@@ -8,14 +17,6 @@ import {
   type RequestRow,
   responseCodeName,
 } from '../../protocol/mod.ts';
-import {
-  answer,
-  type Dispatcher,
-  heldBytesOf,
-  type NoteRefusal,
-  type Outgoing,
-  type ServerConnection,
-} from '../../remoting/mod.ts';
 import { type Clock, formatAddress } from '../../runtime/mod.ts';
 import type { ProxyAccess } from '../access.ts';
 import { outcomeFor } from '../api/status.ts';

@@ -3,6 +3,7 @@
  * names.
  */
 
+import { type Outgoing, RemoteRefusal, type ServerConnection } from '../../network/remoting/mod.ts';
 import {
   assignmentRequest,
   lockRequest,
@@ -21,7 +22,6 @@ import {
   requireTopicName,
   responseCodes,
 } from '../../protocol/mod.ts';
-import { type Outgoing, RemoteRefusal, type ServerConnection } from '../../remoting/mod.ts';
 import { formatAddress, NetworkError } from '../../runtime/mod.ts';
 import { CODE, statusOf } from '../api/status.ts';
 import { type MessageType, messageTypeOf } from '../api/stored-message.ts';

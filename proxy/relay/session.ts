@@ -3,8 +3,6 @@
  * itself. So the proxy needs no state for groups, locks and transaction checks.
  */
 
-import { heartbeatData } from '../../protocol/bodies/mod.ts';
-import { type Command, Failure, isOneway, languageName, versionName } from '../../protocol/mod.ts';
 import {
   answer,
   type ClientConnection,
@@ -12,7 +10,9 @@ import {
   type RemotingClient,
   type ServerConnection,
   type SilenceWatch,
-} from '../../remoting/mod.ts';
+} from '../../network/remoting/mod.ts';
+import { heartbeatData } from '../../protocol/bodies/mod.ts';
+import { type Command, Failure, isOneway, languageName, versionName } from '../../protocol/mod.ts';
 import { type InternalErrors } from '../../runtime/mod.ts';
 import { outcomeFor } from '../api/status.ts';
 import type { Cluster } from '../cluster/cluster.ts';

@@ -9,7 +9,7 @@ import {
   send,
   TOPIC,
   withProxiedCluster,
-} from '../../simulation/clusters/proxied-cluster.ts';
+} from '../../test/simulation/clusters/proxied-cluster.ts';
 import {
   CLIENT_TYPE,
   ENCODING,

@@ -5,6 +5,11 @@
  */
 
 import {
+  type ClientConnection,
+  RemoteRefusal,
+  type RemotingClient,
+} from '../../network/remoting/mod.ts';
+import {
   ANSWER_FLAG,
   brokerRequests,
   decodeCommand,
@@ -12,7 +17,6 @@ import {
   parseDecimal,
   parseOffsetMessageId,
 } from '../../protocol/mod.ts';
-import { type ClientConnection, RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';
 import { type Clock, NetworkError, type Timer } from '../../runtime/mod.ts';
 import type { CallContext } from '../api/calls.ts';
 import type { Cluster } from '../cluster/cluster.ts';

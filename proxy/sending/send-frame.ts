@@ -1,4 +1,6 @@
 /** Encodes SEND_MESSAGE_V2 in place, with a binary header (`protocol/frames/header-binary.ts`). */
+
+import type { ClientConnection } from '../../network/remoting/mod.ts';
 import {
   ACCESS_KEY,
   brokerRequests,
@@ -14,7 +16,6 @@ import {
   VERSION,
   ViewCache,
 } from '../../protocol/mod.ts';
-import type { ClientConnection } from '../../remoting/mod.ts';
 import type { CallContext } from '../api/calls.ts';
 import type { OutgoingMessage } from './outgoing-message.ts';
 

@@ -1,15 +1,15 @@
 /** What the proxy does and says when the fate of a send is unknown. */
 import { expect, test } from 'vitest';
-import type { GrpcClient } from '../../simulation/clients/grpc-client.ts';
-import type { ProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
+import type { GrpcClient } from '../../test/simulation/clients/grpc-client.ts';
+import type { ProxiedCluster } from '../../test/simulation/clusters/proxied-cluster.ts';
 import {
   codeOf,
   message,
   send,
   TOPIC,
   withProxiedCluster,
-} from '../../simulation/clusters/proxied-cluster.ts';
-import type { Host } from '../../simulation/host.ts';
+} from '../../test/simulation/clusters/proxied-cluster.ts';
+import type { Host } from '../../test/simulation/host.ts';
 
 const ids = Array.from({ length: 32 }, (_, index) => `payment-${index}!`);
 const SLOW_DISK = { syncUsMin: 600_000, syncUsMax: 600_000 };

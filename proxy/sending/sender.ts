@@ -4,8 +4,12 @@
  * So does an idempotent message, once that group may have stored it.
  */
 
+import {
+  type ClientConnection,
+  isStoredUnsafely,
+  RemoteRefusal,
+} from '../../network/remoting/mod.ts';
 import { formatProperty, PROPERTY, responseCodes } from '../../protocol/mod.ts';
-import { type ClientConnection, isStoredUnsafely, RemoteRefusal } from '../../remoting/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import type { CallContext } from '../api/calls.ts';
 import type { MessageSpans } from '../api/message-spans.ts';

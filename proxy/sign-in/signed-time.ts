@@ -3,7 +3,7 @@
  * local time and add a `Z`. So every time zone is accepted, unless `grpcClientUtcOffsets` lists the
  * zones.
  */
-import { listOf } from '../../access/mod.ts';
+import { listOf } from '../../network/access/mod.ts';
 import { rememberingLast } from '../../protocol/mod.ts';
 import type { ProxyConfig } from '../config.ts';
 

@@ -6,7 +6,7 @@
  * Bounds: the requests that wait after failed sign-ins may use `bytesMax` in total. All other requests
  * may use another `bytesMax`.
  */
-import type { SignIn } from '../../access/mod.ts';
+import type { SignIn } from '../../network/access/mod.ts';
 import type { StoredUser } from '../../protocol/bodies/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
 

@@ -1,5 +1,5 @@
 /** `grpc.health.v1`, by which load balancers and probes find out whether a proxy is ready. */
-import { type Call, GRPC_STATUS, type Method } from '../../grpc/mod.ts';
+import { type Call, GRPC_STATUS, type Method } from '../../network/grpc/mod.ts';
 import { respond, SERVICE_NAME } from '../api/calls.ts';
 import { int, message, text } from '../api/protobuf.ts';
 import { standardMethod } from './methods.ts';

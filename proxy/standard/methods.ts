@@ -1,5 +1,5 @@
 /** Methods of gRPC's own services. They need no client id, and report errors in the gRPC status. */
-import { type Call, GRPC_STATUS, type Method } from '../../grpc/mod.ts';
+import { type Call, GRPC_STATUS, type Method } from '../../network/grpc/mod.ts';
 import { MalformedFrame } from '../../protocol/mod.ts';
 import type { MessageCodec } from '../api/protobuf.ts';
 

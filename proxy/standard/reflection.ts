@@ -1,5 +1,5 @@
 /** Server reflection, by which tools such as grpcurl learn the methods and their messages. */
-import { GRPC_STATUS, type Method } from '../../grpc/mod.ts';
+import { GRPC_STATUS, type Method } from '../../network/grpc/mod.ts';
 import { calls, respond, SERVICE_NAME } from '../api/calls.ts';
 import {
   bytes,

@@ -5,7 +5,7 @@ import {
   type ServiceDefinition,
 } from '@grpc/proto-loader';
 import { expect, test } from 'vitest';
-import type { Call, Method } from '../../grpc/mod.ts';
+import type { Call, Method } from '../../network/grpc/mod.ts';
 import { WireWriter } from '../../protocol/mod.ts';
 import { calls, SERVICE_NAME } from '../api/calls.ts';
 import { bytes, message, repeated } from '../api/protobuf.ts';

@@ -14,7 +14,7 @@
  *
  * A client of HTTP/1 opens a connection for each send that waits, so its queue is the listener's backlog.
  * The proof is the same: new connections are not read until the backlog ends (`ConnectionBursts`). If it
- * does not end, the first send of a new connection may be late (`grpc/http1/session.ts`).
+ * does not end, the first send of a new connection may be late (`network/grpc/http1/session.ts`).
  *
  * Only waits for the server's own thread count. Waits for a disk, a replica or a tenant's share do not.
  */

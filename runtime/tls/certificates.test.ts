@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { simulated } from '../../simulation/mod.ts';
 import {
   authority,
   rc4ServerKey,
   serverCertificate,
   writeServerFiles,
 } from '../../test/fakes/certificates.ts';
+import { simulated } from '../../test/simulation/mod.ts';
 import { sleep } from '../clock.ts';
 import { replaceFile } from '../durable-file.ts';
 import { Certificates, contextOf } from './certificates.ts';

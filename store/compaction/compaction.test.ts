@@ -2,8 +2,8 @@
 import { expect, test, vi } from 'vitest';
 import { decodeRecords, parseProperties } from '../../protocol/mod.ts';
 import { assert, readBytes, replaceFile, sleep } from '../../runtime/mod.ts';
-import type { Host } from '../../simulation/mod.ts';
 import { byLevel, firstSeed } from '../../test/levels/level.ts';
+import type { Host } from '../../test/simulation/mod.ts';
 import { DrivenStore, FOLDER } from '../../test/stores/driven-store.ts';
 import { logOffset } from '../log/offsets.ts';
 import { QueueQuery, QueueRead } from '../reading/queue-reader.ts';

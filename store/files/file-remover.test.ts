@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { DiskError } from '../../runtime/mod.ts';
-import { Simulation } from '../../simulation/mod.ts';
+import { Simulation } from '../../test/simulation/mod.ts';
 import { FileRemover } from './file-remover.ts';
 
 test.each(['makeFolder', 'rename'] as const)(

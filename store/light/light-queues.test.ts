@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { LIGHT_JOURNAL_TOPIC, PROPERTY } from '../../protocol/mod.ts';
-import { seeds } from '../../simulation/seeds.ts';
+import { seeds } from '../../test/simulation/seeds.ts';
 import { DrivenStore } from '../../test/stores/driven-store.ts';
 import { logOffset } from '../log/offsets.ts';
 import { encodeJournal, type JournalChange } from './light-changes.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { Simulation } from '../../simulation/mod.ts';
-import { seeds } from '../../simulation/seeds.ts';
+import { Simulation } from '../../test/simulation/mod.ts';
+import { seeds } from '../../test/simulation/seeds.ts';
 import { NameIndex, NO_NUMBER } from './name-index.ts';
 
 test.each(seeds({ quick: 2, gate: 4, search: 100 }))(

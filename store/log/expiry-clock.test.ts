@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { readText, replaceFile } from '../../runtime/mod.ts';
-import { Simulation } from '../../simulation/mod.ts';
+import { Simulation } from '../../test/simulation/mod.ts';
 import { ExpiryClock } from './expiry-clock.ts';
 
 const HOUR_MS = 3_600_000;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { type Clock, sleep } from '../../runtime/mod.ts';
-import { simulated } from '../../simulation/mod.ts';
+import { simulated } from '../../test/simulation/mod.ts';
 import { PREFETCH_PART_BYTES as PART, PARTS_BEHIND } from '../log/log-prefetcher.ts';
 import { HOLD_MS_MAX, SharedScan } from './shared-scan.ts';
 

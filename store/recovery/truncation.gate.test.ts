@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { assert } from '../../runtime/mod.ts';
-import { Prng } from '../../simulation/mod.ts';
-import { seeds } from '../../simulation/seeds.ts';
+import { Prng } from '../../test/simulation/mod.ts';
+import { seeds } from '../../test/simulation/seeds.ts';
 import { DrivenStore } from '../../test/stores/driven-store.ts';
 import type { LogOffset } from '../mod.ts';
 

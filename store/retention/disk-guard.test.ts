@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Simulation } from '../../simulation/mod.ts';
+import { Simulation } from '../../test/simulation/mod.ts';
 import type { LogFolders } from '../files/log-folders.ts';
 import { DiskGuard } from './disk-guard.ts';
 

@@ -1,11 +1,7 @@
 /** A producer and a simple consumer that make the calls of RocketMQ's gRPC clients. */
 import type { CallName } from '../../proxy/mod.ts';
-import {
-  GrpcClient,
-  type RequestOf,
-  type ResponseOf,
-} from '../../simulation/clients/grpc-client.ts';
 import { signedMetadata } from '../fakes/closed-cluster.ts';
+import { GrpcClient, type RequestOf, type ResponseOf } from '../simulation/clients/grpc-client.ts';
 import {
   type Access,
   type ConsumingClient,

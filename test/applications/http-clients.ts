@@ -1,6 +1,6 @@
 /** A program that follows the guide to HTTP. */
 import type { OperationName } from '../../proxy/mod.ts';
-import { ApiClient, type ApiRequest, signInHeaders } from '../../simulation/clients/api-client.ts';
+import { ApiClient, type ApiRequest, signInHeaders } from '../simulation/clients/api-client.ts';
 import {
   type Access,
   type ConsumingClient,

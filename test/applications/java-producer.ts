@@ -2,8 +2,9 @@
  * Sends as Java's `DefaultMQProducer` does: three tries within three seconds, each on another broker
  * group, without a new route in between. An answer that reports a timeout is a success.
  */
+
+import { RemoteRefusal } from '../../network/remoting/mod.ts';
 import { brokerRequests, formatProperty, responseCodes } from '../../protocol/mod.ts';
-import { RemoteRefusal } from '../../remoting/mod.ts';
 import {
   type Access,
   type Outcome,

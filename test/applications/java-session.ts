@@ -2,9 +2,10 @@
  * Routes as RocketMQ's Java client keeps them. It stays with one name server while that answers, asks
  * every 30 s, and keeps a route if the question fails or the topic is unknown.
  */
+
+import { RemotingClient, signing } from '../../network/remoting/mod.ts';
 import { type TopicRouteData, topicRouteData } from '../../protocol/bodies/mod.ts';
 import { type Command, MASTER_ID, nameServerRequests, PERMISSION } from '../../protocol/mod.ts';
-import { RemotingClient, signing } from '../../remoting/mod.ts';
 import { NetworkError, type Runtime, type Timer } from '../../runtime/mod.ts';
 import type { Access } from './client.ts';
 

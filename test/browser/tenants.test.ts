@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { DirectAdmin } from '../../client/mod.ts';
-import { signing } from '../../remoting/mod.ts';
+import { signing } from '../../network/remoting/mod.ts';
 import { consoleLog, nodeRuntime } from '../../runtime/node/mod.ts';
 import { root } from '../../tools/tree.ts';
 import { Api, PASSWORD, startDashboard, writeSetting } from '../processes/dashboard.ts';

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Producer } from '../../client/mod.ts';
-import { ownVersion } from '../../command/mod.ts';
+import { ownVersion } from '../../runtime/command/mod.ts';
 import { byLevel } from '../levels/level.ts';
 import { startTroubledCluster, type TroubledCluster } from './troubled-cluster.ts';
 import { launchChromium, Viewer } from './viewer.ts';

@@ -6,15 +6,15 @@ import { fileURLToPath } from 'node:url';
 import { Producer } from 'rocketmq-client-nodejs';
 import { vi } from 'vitest';
 import { Admin } from '../../client/mod.ts';
-import { RemotingClient } from '../../remoting/mod.ts';
+import { RemotingClient } from '../../network/remoting/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
-import { LiteClient } from '../../simulation/mod.ts';
 import { plantGroups } from '../java/verdicts/plant.ts';
 import { Api, startDashboard, writeSetting } from '../processes/dashboard.ts';
 import { gantry } from '../processes/gantry.ts';
 import type { PodStatus } from '../processes/local-cluster.ts';
 import { Running } from '../processes/running.ts';
 import { Scratch } from '../processes/scratch.ts';
+import { LiteClient } from '../simulation/mod.ts';
 
 const HOST = '127.0.153.1';
 const PLACE = { nameServer: `${HOST}:9876`, proxy: `${HOST}:8081` };

@@ -17,7 +17,7 @@ let url: string;
 
 beforeAll(async () => {
   execFileSync('make', ['docs', `ARGS=--base ${BASE}`], { cwd: root });
-  server = await serveSite(join(root, 'website/dist'), BASE, 0);
+  server = await serveSite(join(root, 'tools/website/site/dist'), BASE, 0);
   url = `http://127.0.0.1:${(server.address() as AddressInfo).port}${BASE}`;
   browser = await launchChromium();
 });

@@ -1,10 +1,10 @@
 /** The cluster of the chaos runs: a name server, one broker group, and three controllers if it needs any. */
 
-import { Prng } from '../../simulation/core/prng.ts';
 import type { ProcessCluster } from '../cluster/process-cluster.ts';
 import { brokerCountOf, type ClusterSpec, type GroupSpec } from '../cluster/spec.ts';
 import type { Target } from '../cluster/target.ts';
 import { firstSeed } from '../levels/level.ts';
+import { Prng } from '../simulation/core/prng.ts';
 
 export const GROUP = 'broker-a';
 

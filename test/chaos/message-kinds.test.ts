@@ -1,13 +1,13 @@
 /**
  * Brokers killed again and again while clients send messages of every kind, as
- * `simulation/clients/message-kinds.ts` lists them. `npm run chaos` kills more often.
+ * `test/simulation/clients/message-kinds.ts` lists them. `npm run chaos` kills more often.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
-import { MessageKinds, OUTCOME_MS, SHORT_WAITS } from '../../simulation/clients/message-kinds.ts';
 import { ProcessCluster } from '../cluster/process-cluster.ts';
 import { isSearch } from '../levels/level.ts';
+import { MessageKinds, OUTCOME_MS, SHORT_WAITS } from '../simulation/clients/message-kinds.ts';
 import { GROUP, specOf } from './group.ts';
 
 const KILLS = isSearch ? Number(process.env['GANTRY_KILLS'] ?? 100) : 5;

@@ -1,5 +1,5 @@
 /**
- * Runs the models of `simulation/life` against real brokers. It is a program because the models
+ * Runs the models of `test/simulation/life` against real brokers. It is a program because the models
  * never end, and must run in the clients' network namespace. It prints "complaint TEXT" for each
  * broken promise. On SIGTERM it waits for the last messages, checks all again and prints its counts.
  */
@@ -7,12 +7,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import type { Command } from '../../protocol/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
-import { GroupClient } from '../../simulation/life/group-client.ts';
-import { AdminModel } from '../../simulation/life/models/admin-model.ts';
-import { LockModel } from '../../simulation/life/models/lock-model.ts';
-import { MessageModel } from '../../simulation/life/models/message-model.ts';
-import { streams } from '../../simulation/life/models/streams.ts';
 import { isSearch } from '../levels/level.ts';
+import { GroupClient } from '../simulation/life/group-client.ts';
+import { AdminModel } from '../simulation/life/models/admin-model.ts';
+import { LockModel } from '../simulation/life/models/lock-model.ts';
+import { MessageModel } from '../simulation/life/models/message-model.ts';
+import { streams } from '../simulation/life/models/streams.ts';
 import type { Counts } from './models.ts';
 
 /** Quiet tenants are checked this often. */

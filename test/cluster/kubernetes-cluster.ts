@@ -4,7 +4,7 @@
  */
 import { Admin } from '../../client/mod.ts';
 import type { GroupStatus } from '../../manifest/mod.ts';
-import { clientTls, overTls } from '../../remoting/mod.ts';
+import { clientTls, overTls } from '../../network/remoting/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { converged } from '../kubernetes/campaigns/operations.ts';

@@ -1,7 +1,7 @@
 /** Builds a `ClusterSpec` of real processes. All that it makes ends when it is disposed of. */
 import { writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { clientTls, overTls } from '../../remoting/mod.ts';
+import { clientTls, overTls } from '../../network/remoting/mod.ts';
 import { makeCertificate, type Runtime } from '../../runtime/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import type { Caps } from '../processes/capped.ts';

@@ -1,5 +1,5 @@
 /** Where a fault strikes, and how it finds its servers. */
-import type { Prng } from '../../simulation/core/prng.ts';
+import type { Prng } from '../simulation/core/prng.ts';
 import { type RunningCluster, serversOf } from './running-cluster.ts';
 import type { GroupSpec, Role, Site } from './spec.ts';
 

@@ -1,5 +1,5 @@
 /** The real network with TLS on every connection. To its users it must be a network like any other. */
-import { clientTls, overTls, serveTls } from '../../remoting/mod.ts';
+import { clientTls, overTls, serveTls } from '../../network/remoting/mod.ts';
 import { Certificates, type Network } from '../../runtime/mod.ts';
 import { authority, writeServerFiles } from '../fakes/certificates.ts';
 import { inNode, type World } from './worlds.ts';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Runtime } from '../../runtime/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
-import { simulated } from '../../simulation/mod.ts';
+import { simulated } from '../simulation/mod.ts';
 
 export interface World {
   readonly runtime: Runtime;

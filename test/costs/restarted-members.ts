@@ -1,7 +1,8 @@
 /** Restarts members of a consumer group one after the other, and counts what the notices cause. */
+
+import { RemotingClient } from '../../network/remoting/mod.ts';
 import { consumerIdList, heartbeatData } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, type Command, clientRequests } from '../../protocol/mod.ts';
-import { RemotingClient } from '../../remoting/mod.ts';
 import { assert, type Runtime, sleep } from '../../runtime/mod.ts';
 import { BROKER_AT, withBroker } from '../fakes/broker-world.ts';
 

@@ -1,11 +1,11 @@
 /** A simulated broker with large tables, and what one change of each table writes to its disk. */
 import { startBroker } from '../../broker/mod.ts';
+import { RemotingClient } from '../../network/remoting/mod.ts';
 import { brokerRequests, type RequestHeader } from '../../protocol/mod.ts';
-import { RemotingClient } from '../../remoting/mod.ts';
 import { type Disk, makeDurableFolder, replaceFile } from '../../runtime/mod.ts';
-import { topicOf } from '../../simulation/life/group-client.ts';
-import { Simulation } from '../../simulation/mod.ts';
 import { BROKER_AT, brokerConfig, STORE } from '../fakes/broker-world.ts';
+import { topicOf } from '../simulation/life/group-client.ts';
+import { Simulation } from '../simulation/mod.ts';
 
 type Requests = typeof brokerRequests;
 type Ask = <N extends keyof Requests>(

@@ -1,5 +1,6 @@
 /** The requests of a client that names its broker, for an `ActingPair`. */
 
+import { RemotingClient, signing } from '../../network/remoting/mod.ts';
 import type { brokerRequests } from '../../protocol/mod.ts';
 import {
   type Command,
@@ -7,16 +8,15 @@ import {
   formatProperties,
   parseProperties,
 } from '../../protocol/mod.ts';
-import { RemotingClient, signing } from '../../remoting/mod.ts';
+import { ADMIN } from '../cluster/spec.ts';
 import {
   ActingPair,
   MASTER,
   OTHER,
   type PairSettings,
-} from '../../simulation/clusters/acting-pair.ts';
-import type { Fields } from '../../simulation/life/group-client.ts';
-import { pullOf, topicOf } from '../../simulation/life/group-client.ts';
-import { ADMIN } from '../cluster/spec.ts';
+} from '../simulation/clusters/acting-pair.ts';
+import type { Fields } from '../simulation/life/group-client.ts';
+import { pullOf, topicOf } from '../simulation/life/group-client.ts';
 import { looseRequestOf } from './broker-world.ts';
 
 export const QUEUE = { consumerGroup: 'readers', topic: 'orders', queueId: 0 };

@@ -2,6 +2,7 @@
 
 import type { OutputForm } from '../../cli/output.ts';
 import { Admin, DirectAdmin, Producer, type ReceivedMessage } from '../../client/mod.ts';
+import { dispatcher, RemotingClient, RemotingServer } from '../../network/remoting/mod.ts';
 import { consumerRunningInfo, kvTable } from '../../protocol/bodies/mod.ts';
 import {
   ANSWER_FLAG,
@@ -11,11 +12,10 @@ import {
   PROPERTY,
   SYS_FLAG,
 } from '../../protocol/mod.ts';
-import { dispatcher, RemotingClient, RemotingServer } from '../../remoting/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
-import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
-import { BROKER_A, NAME_SERVER, singleBrokers } from '../../simulation/clusters/specs.ts';
-import { LiteClient, PopClient, type PopFields } from '../../simulation/mod.ts';
+import { SimulatedCluster } from '../simulation/clusters/simulated-cluster.ts';
+import { BROKER_A, NAME_SERVER, singleBrokers } from '../simulation/clusters/specs.ts';
+import { LiteClient, PopClient, type PopFields } from '../simulation/mod.ts';
 import { sendHeader } from './broker-world.ts';
 import { FakeInvocation } from './invocation.ts';
 

@@ -1,12 +1,12 @@
 /** A broker on the simulated runtime and a client for it, for tests of the broker's behaviour. */
 
 import { type Broker, brokerSchema, startBroker } from '../../broker/mod.ts';
-import { loadConfig } from '../../config/mod.ts';
+import { type Outgoing, RemotingClient } from '../../network/remoting/mod.ts';
 import { brokerRequests, type Command, type RequestHeader } from '../../protocol/mod.ts';
-import { type Outgoing, RemotingClient } from '../../remoting/mod.ts';
+import { loadConfig } from '../../runtime/config/mod.ts';
 import type { Disk, Runtime } from '../../runtime/mod.ts';
-import { MODEST_FILES } from '../../simulation/clusters/specs.ts';
-import { type DiskFaults, type Host, Simulation, type WallClock } from '../../simulation/mod.ts';
+import { MODEST_FILES } from '../simulation/clusters/specs.ts';
+import { type DiskFaults, type Host, Simulation, type WallClock } from '../simulation/mod.ts';
 
 export const STORE = '/data/store';
 export const BROKER_AT = '127.0.0.1:10911';

@@ -8,8 +8,8 @@ import {
   type Runtime,
   type TopicRequest,
 } from '../../client/mod.ts';
-import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
 import { ADMIN } from '../cluster/spec.ts';
+import { NAME_SERVER } from '../simulation/clusters/specs.ts';
 import type { ClosedCluster } from './closed-cluster.ts';
 import { withClosedCluster } from './closed-cluster.ts';
 

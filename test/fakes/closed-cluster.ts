@@ -3,22 +3,22 @@
 import assert from 'node:assert/strict';
 import { createHmac } from 'node:crypto';
 import type { Broker } from '../../broker/mod.ts';
+import { containerSchema, startContainer } from '../../cli/container/server/mod.ts';
 import { DirectAdmin } from '../../client/mod.ts';
-import { loadConfig } from '../../config/mod.ts';
-import { containerSchema, startContainer } from '../../container/mod.ts';
+import { type Outgoing, plainOf, RemotingClient, signing } from '../../network/remoting/mod.ts';
 import type { PolicyEntry, TenantChange } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, type Command, type Credentials } from '../../protocol/mod.ts';
-import { type Outgoing, plainOf, RemotingClient, signing } from '../../remoting/mod.ts';
+import { loadConfig } from '../../runtime/config/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
-import { ApiClient, signInHeaders } from '../../simulation/clients/api-client.ts';
-import { GrpcClient } from '../../simulation/clients/grpc-client.ts';
-import { SMALL_FILES } from '../../simulation/clusters/servers.ts';
-import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
-import { NAME_SERVER, singleBroker } from '../../simulation/clusters/specs.ts';
-import type { Host } from '../../simulation/host.ts';
 import { WITH_USERS } from '../cluster/layout.ts';
 import { ADMIN, type ClusterSpec, type Settings } from '../cluster/spec.ts';
 import { isSearch } from '../levels/level.ts';
+import { ApiClient, signInHeaders } from '../simulation/clients/api-client.ts';
+import { GrpcClient } from '../simulation/clients/grpc-client.ts';
+import { SMALL_FILES } from '../simulation/clusters/servers.ts';
+import { SimulatedCluster } from '../simulation/clusters/simulated-cluster.ts';
+import { NAME_SERVER, singleBroker } from '../simulation/clusters/specs.ts';
+import type { Host } from '../simulation/host.ts';
 import { writeServerFiles } from './certificates.ts';
 
 /** How a password begins in the log. Its reader could test guesses of the servers' password. */

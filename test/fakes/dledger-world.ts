@@ -1,8 +1,8 @@
 /** A simulated DLedger group, and requests to its brokers. */
 import { brokerRequests, decodeRecords, responseCodes } from '../../protocol/mod.ts';
-import { DledgerCluster } from '../../simulation/life/dledger-cluster.ts';
-import { GroupClient } from '../../simulation/life/group-client.ts';
-import type { Host } from '../../simulation/mod.ts';
+import { DledgerCluster } from '../simulation/life/dledger-cluster.ts';
+import { GroupClient } from '../simulation/life/group-client.ts';
+import type { Host } from '../simulation/mod.ts';
 import { pullHeader } from './broker-world.ts';
 
 const TOPIC = 'orders';

@@ -1,9 +1,9 @@
 /** A simulated group with controllers, and requests to its master. */
 import type { brokerRequests } from '../../protocol/mod.ts';
-import { Cluster, LOG_FILE_BYTES } from '../../simulation/life/cluster.ts';
-import { expire } from '../../simulation/life/expired-log.ts';
-import { type Fields, GroupClient } from '../../simulation/life/group-client.ts';
-import type { Host } from '../../simulation/mod.ts';
+import { Cluster, LOG_FILE_BYTES } from '../simulation/life/cluster.ts';
+import { expire } from '../simulation/life/expired-log.ts';
+import { type Fields, GroupClient } from '../simulation/life/group-client.ts';
+import type { Host } from '../simulation/mod.ts';
 
 export class Group extends Cluster {
   #target = '';

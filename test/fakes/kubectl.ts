@@ -3,8 +3,8 @@
  * for Kubernetes ask for, and refuses the rest.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { CommandError } from '../../command/mod.ts';
-import type { Kubectl } from '../../kubectl/mod.ts';
+import type { Kubectl } from '../../cli/kubectl/mod.ts';
+import { CommandError } from '../../runtime/command/mod.ts';
 
 interface FakeObject {
   readonly kind: string;

@@ -1,5 +1,5 @@
 /** The metrics of a registry as text, without a server. */
-import { type MetricsRegistry, PageBuffer, writeMetrics } from '../../metrics/mod.ts';
+import { type MetricsRegistry, PageBuffer, writeMetrics } from '../../runtime/metrics/mod.ts';
 
 export function metricsPageOf(registry: MetricsRegistry): string {
   const page = new PageBuffer();

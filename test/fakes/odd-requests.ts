@@ -1,8 +1,8 @@
 /** Requests that no client sends: their fields and bodies are slightly or completely wrong. */
 import * as fc from 'fast-check';
+import type { Outgoing } from '../../network/remoting/mod.ts';
 import * as bodies from '../../protocol/bodies/mod.ts';
 import type { RequestTable } from '../../protocol/mod.ts';
-import type { Outgoing } from '../../remoting/mod.ts';
 
 /** Typical values of fields, and wrong ones. */
 const fieldValue = fc.oneof(

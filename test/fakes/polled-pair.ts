@@ -3,15 +3,15 @@
  * the slave's `PREPARE_REPLICA` reaches it with an unknown code.
  */
 
+import { RemotingClient } from '../../network/remoting/mod.ts';
 import type { brokerRequests } from '../../protocol/mod.ts';
 import { responseCodes } from '../../protocol/mod.ts';
-import { RemotingClient } from '../../remoting/mod.ts';
 import { assert, type Connection, type Network } from '../../runtime/mod.ts';
-import { SMALL_FILES } from '../../simulation/clusters/servers.ts';
-import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
-import { type SimulatedServer } from '../../simulation/clusters/simulated-server.ts';
-import { singleBroker } from '../../simulation/clusters/specs.ts';
 import { type Settings } from '../cluster/spec.ts';
+import { SMALL_FILES } from '../simulation/clusters/servers.ts';
+import { SimulatedCluster } from '../simulation/clusters/simulated-cluster.ts';
+import { type SimulatedServer } from '../simulation/clusters/simulated-server.ts';
+import { singleBroker } from '../simulation/clusters/specs.ts';
 import { looseRequestOf } from './broker-world.ts';
 
 type RequestName = keyof typeof brokerRequests;

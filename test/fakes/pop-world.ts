@@ -1,8 +1,8 @@
 /** A simulated broker with the topic `orders` of two queues, and a POP consumer of the group `g`. */
 import { consumeStats } from '../../protocol/bodies/mod.ts';
 import { assert, sleep } from '../../runtime/mod.ts';
-import { topicOf } from '../../simulation/life/group-client.ts';
-import { PopClient, type PopFields, type PoppedMessage } from '../../simulation/mod.ts';
+import { topicOf } from '../simulation/life/group-client.ts';
+import { PopClient, type PopFields, type PoppedMessage } from '../simulation/mod.ts';
 import { BROKER_AT, type BrokerWorld, sendHeader, withBroker } from './broker-world.ts';
 
 export type PopWorld = BrokerWorld & ReturnType<typeof toolsOf>;

@@ -12,7 +12,7 @@ import {
   Raft,
   type Snapshot,
 } from '../../raft/mod.ts';
-import type { Prng } from '../../simulation/core/prng.ts';
+import type { Prng } from '../simulation/core/prng.ts';
 
 /** What a careless driver would do; each must be found. */
 export type Defect = 'forgets its vote' | 'answers before it saves' | 'reads without asking';

@@ -1,14 +1,14 @@
 /** Shortcuts for two simulated sites. Each has one broker in each group, such as `west-a`. */
 
 import { connect, switchOver } from '../../admin/mod.ts';
-import { signing } from '../../remoting/mod.ts';
-import { SMALL_FILES } from '../../simulation/clusters/servers.ts';
-import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
-import { GroupClient } from '../../simulation/life/group-client.ts';
+import { signing } from '../../network/remoting/mod.ts';
 import { WITH_USERS } from '../cluster/layout.ts';
 import { addressesOf } from '../cluster/running-cluster.ts';
 import { ADMIN, isSecured, type Settings, type Site } from '../cluster/spec.ts';
 import { MemoryBucket } from '../s3/memory-bucket.ts';
+import { SMALL_FILES } from '../simulation/clusters/servers.ts';
+import { SimulatedCluster } from '../simulation/clusters/simulated-cluster.ts';
+import { GroupClient } from '../simulation/life/group-client.ts';
 import { ENFORCED_TLS } from './closed-cluster.ts';
 
 export interface PairOptions {

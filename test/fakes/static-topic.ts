@@ -2,6 +2,7 @@
  * A static topic on simulated brokers, created and moved by the same requests as mqadmin sends.
  */
 
+import { RemotingClient } from '../../network/remoting/mod.ts';
 import {
   type LogicQueueMappingItem,
   topicQueueMappingDetail,
@@ -9,12 +10,11 @@ import {
 } from '../../protocol/bodies/mod.ts';
 import type { brokerRequests } from '../../protocol/mod.ts';
 import { type Command, type RequestHeader } from '../../protocol/mod.ts';
-import { RemotingClient } from '../../remoting/mod.ts';
-import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
-import { singleBroker } from '../../simulation/clusters/specs.ts';
-import { topicOf } from '../../simulation/life/group-client.ts';
-import type { Simulation } from '../../simulation/mod.ts';
 import { type ClusterSpec } from '../cluster/spec.ts';
+import { SimulatedCluster } from '../simulation/clusters/simulated-cluster.ts';
+import { singleBroker } from '../simulation/clusters/specs.ts';
+import { topicOf } from '../simulation/life/group-client.ts';
+import type { Simulation } from '../simulation/mod.ts';
 import { requestOf } from './broker-world.ts';
 
 type Requests = typeof brokerRequests;

@@ -1,8 +1,8 @@
 /** The requests of a transactional producer and of a consumer, for a `BrokerWorld`. */
 import { expect } from 'vitest';
+import { RemotingClient } from '../../network/remoting/mod.ts';
 import { heartbeatData } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, type Command, decodeRecords } from '../../protocol/mod.ts';
-import { RemotingClient } from '../../remoting/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import { type BrokerWorld, pullHeader, sendHeader } from './broker-world.ts';
 

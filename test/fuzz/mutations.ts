@@ -1,5 +1,5 @@
 /** Makes new inputs from known ones: by small changes, and by repeating slices. */
-import { Prng } from '../../simulation/mod.ts';
+import { Prng } from '../simulation/mod.ts';
 import type { Outcome } from './parser.ts';
 
 export interface Material {

@@ -2,7 +2,7 @@
  * The coverage-guided search: it changes known inputs, and keeps those that make the parser do
  * something new. All parsers of a target get the same time. A fifth of it goes to large inputs.
  */
-import type { Prng } from '../../simulation/mod.ts';
+import type { Prng } from '../simulation/mod.ts';
 import { mutate, tryEnlarged } from './mutations.ts';
 import { type Outcome, type Parser, type Parsers, samplesOf, tryInput } from './parser.ts';
 import type { Probes } from './probes.ts';

@@ -1,8 +1,8 @@
 /** The fuzzing of the gate: the same changes of the samples in each run, in a thread with little memory. */
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
-import { Prng } from '../../simulation/mod.ts';
 import { byLevel, firstSeed } from '../levels/level.ts';
+import { Prng } from '../simulation/mod.ts';
 import { mutate, tryEnlarged } from './mutations.ts';
 import { type Outcome, type Parser, resourceLimits, samplesOf, tryInput } from './parser.ts';
 

@@ -1,6 +1,7 @@
 /** Starts a broker on a changed copy of a store that has every kind of file, and uses it. */
 import { startBroker } from '../../broker/mod.ts';
 import { storeOptions } from '../../broker/storing/store-options.ts';
+import { RemotingClient } from '../../network/remoting/mod.ts';
 import {
   brokerRequests,
   formatProperties,
@@ -8,12 +9,11 @@ import {
   parseIp,
   type RequestHeader,
 } from '../../protocol/mod.ts';
-import { RemotingClient } from '../../remoting/mod.ts';
 import { type Disk, type Runtime, sleep } from '../../runtime/mod.ts';
-import { topicOf } from '../../simulation/life/group-client.ts';
-import { PopClient, Simulation } from '../../simulation/mod.ts';
 import { MessageStore, QueueQuery, QueueRead } from '../../store/mod.ts';
 import { BROKER_AT, brokerConfig, pullHeader, sendHeader } from '../fakes/broker-world.ts';
+import { topicOf } from '../simulation/life/group-client.ts';
+import { PopClient, Simulation } from '../simulation/mod.ts';
 
 export const LOG_FILE_BYTES = 131_072;
 const config = brokerConfig([

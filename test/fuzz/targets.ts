@@ -17,7 +17,7 @@ export const targets: Readonly<Record<string, Target>> = {
       'protocol/json/json-unescape.ts',
       'protocol/codecs/header.ts',
       'protocol/codecs/fields.ts',
-      'remoting/frame-cutter.ts',
+      'network/remoting/frame-cutter.ts',
     ],
   },
   json: {
@@ -54,21 +54,21 @@ export const targets: Readonly<Record<string, Target>> = {
   http2: {
     load: () => import('./targets/http2.ts'),
     sources: [
-      'grpc/frame-reader.ts',
-      'grpc/client.ts',
-      'grpc/session.ts',
+      'network/grpc/frame-reader.ts',
+      'network/grpc/client.ts',
+      'network/grpc/session.ts',
       'grpc/stream',
-      'grpc/receiver.ts',
-      'grpc/settings.ts',
-      'grpc/gzip.ts',
-      'grpc/byte-queue.ts',
-      'grpc/sender.ts',
+      'network/grpc/receiver.ts',
+      'network/grpc/settings.ts',
+      'network/grpc/gzip.ts',
+      'network/grpc/byte-queue.ts',
+      'network/grpc/sender.ts',
     ],
   },
   'http-requests': {
     load: () => import('./targets/http-requests.ts'),
     sources: [
-      'grpc/http1/',
+      'network/grpc/http1/',
       'proxy/http/decoding.ts',
       'proxy/http/fields.ts',
       'proxy/http/cloud-events.ts',
@@ -76,7 +76,7 @@ export const targets: Readonly<Record<string, Target>> = {
   },
   hpack: {
     load: () => import('./targets/hpack.ts'),
-    sources: ['grpc/header-', 'grpc/huffman.ts', 'grpc/request-headers.ts'],
+    sources: ['grpc/header-', 'network/grpc/huffman.ts', 'network/grpc/request-headers.ts'],
   },
   protobuf: {
     load: () => import('./targets/protobuf.ts'),
@@ -84,7 +84,7 @@ export const targets: Readonly<Record<string, Target>> = {
   },
   'proxy-headers': {
     load: () => import('./targets/proxy-headers.ts'),
-    sources: ['remoting/proxy-header.ts', 'remoting/first-bytes.ts'],
+    sources: ['network/remoting/proxy-header.ts', 'network/remoting/first-bytes.ts'],
   },
   raft: {
     load: () => import('./targets/raft.ts'),
@@ -134,7 +134,7 @@ export const targets: Readonly<Record<string, Target>> = {
   backups: {
     load: () => import('./targets/backups.ts'),
     sources: [
-      'bucket/s3-versions.ts',
+      'network/bucket/s3-versions.ts',
       'broker/security/keys/key-file.ts',
       'broker/features/backup/encrypted-archive.ts',
       'broker/features/backup/tar.ts',
@@ -147,26 +147,26 @@ export const targets: Readonly<Record<string, Target>> = {
   configuration: {
     load: () => import('./targets/configuration.ts'),
     sources: [
-      'config/properties.ts',
-      'config/json-settings.ts',
+      'runtime/config/properties.ts',
+      'runtime/config/json-settings.ts',
       'runtime/typed-text.ts',
-      'config/settings-file.ts',
-      'config/load.ts',
-      'config/read-setting.ts',
-      'config/options.ts',
-      'config/nearest.ts',
+      'runtime/config/settings-file.ts',
+      'runtime/config/load.ts',
+      'runtime/config/read-setting.ts',
+      'runtime/config/options.ts',
+      'runtime/config/nearest.ts',
     ],
   },
   manifests: {
     load: () => import('./targets/manifests.ts'),
     sources: [
-      'config/yaml/',
+      'runtime/config/yaml/',
       'manifest/reading/',
       'manifest/schema/',
       'manifest/fields/',
       'manifest/kinds/',
       'cli/admin/users/user-file.ts',
-      'migrate/apache-operator.ts',
+      'cli/migrate/plan/apache-operator.ts',
     ],
   },
   'dashboard-api': {
@@ -184,7 +184,7 @@ export const targets: Readonly<Record<string, Target>> = {
   texts: {
     load: () => import('./targets/texts.ts'),
     sources: [
-      'access/address-range.ts',
+      'network/access/address-range.ts',
       'admin/users/plain-acl.ts',
       'broker/storing/times.ts',
       'cli/admin/times.ts',

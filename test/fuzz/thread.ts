@@ -34,7 +34,7 @@ registerHooks({
 });
 
 // What is loaded before the hook has no probes.
-const { Prng } = await import('../../simulation/mod.ts');
+const { Prng } = await import('../simulation/mod.ts');
 const { Search } = await import('./search.ts');
 const search = new Search((await load()).parsers, probes, new Prng(seed));
 const shared = Buffer.from(current.buffer);

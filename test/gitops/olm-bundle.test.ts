@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { ownVersion } from '../../command/mod.ts';
+import { ownVersion } from '../../runtime/command/mod.ts';
 import { packagedBundle } from '../../tools/release/files.ts';
 import { readTree } from '../../tools/tree.ts';
 import { Scratch } from '../processes/scratch.ts';

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { ownVersion } from '../../command/mod.ts';
+import { ownVersion } from '../../runtime/command/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { imageConfig } from '../../tools/image/config.ts';
 import { root } from '../../tools/tree.ts';

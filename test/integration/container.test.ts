@@ -2,7 +2,7 @@
 import { appendFileSync, existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { exitCodes } from '../../command/mod.ts';
+import { exitCodes } from '../../runtime/command/mod.ts';
 import { root } from '../../tools/tree.ts';
 import { gantry, optionFile, startBroker, startNameServer } from '../processes/gantry.ts';
 import { sendFields } from '../processes/message-fields.ts';

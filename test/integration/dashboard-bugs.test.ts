@@ -3,7 +3,6 @@ import { writeFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { Surveyor } from '../../admin/mod.ts';
 import { operations } from '../../admin/operations/mod.ts';
-import { loadConfig } from '../../config/mod.ts';
 import {
   Audit,
   dashboardSchema,
@@ -11,6 +10,7 @@ import {
   startDashboard,
   waitingRoutes,
 } from '../../dashboard/mod.ts';
+import { loadConfig } from '../../runtime/config/mod.ts';
 import { formatAddress, InternalErrors } from '../../runtime/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { Api, ROUTES } from '../processes/dashboard.ts';

@@ -1,7 +1,7 @@
 /** A live view ends with the login that opened it. */
 import { expect, test, vi } from 'vitest';
-import { loadConfig } from '../../config/mod.ts';
 import { dashboardSchema, startDashboard } from '../../dashboard/mod.ts';
+import { loadConfig } from '../../runtime/config/mod.ts';
 import { formatAddress } from '../../runtime/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { Api, PASSWORD, writeSetting } from '../processes/dashboard.ts';

@@ -2,12 +2,12 @@
 import { readFileSync } from 'node:fs';
 import { createConnection } from 'node:net';
 import { expect, test } from 'vitest';
-import { topicOf } from '../../simulation/life/group-client.ts';
 import { byLevel } from '../levels/level.ts';
 import { startBroker } from '../processes/gantry.ts';
 import { pullFields, sendFields } from '../processes/message-fields.ts';
 import { Scratch } from '../processes/scratch.ts';
 import { frameOf, Wire } from '../processes/wire.ts';
+import { topicOf } from '../simulation/life/group-client.ts';
 
 const FRAMES = byLevel({ quick: 8_000, gate: 30_000, search: 1_000_000 });
 /** Only a few, because the first malformed frame closes the connection and the rest is not read. */

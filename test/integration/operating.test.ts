@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { Consumer, DirectAdmin, Producer } from '../../client/mod.ts';
+import { RemotingClient } from '../../network/remoting/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
-import { RemotingClient } from '../../remoting/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { useCluster } from '../cluster/shared-cluster.ts';
 import { sendHeader } from '../fakes/broker-world.ts';

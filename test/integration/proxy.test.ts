@@ -5,9 +5,9 @@ import { connect } from 'node:net';
 import { Client, credentials, Metadata } from '@grpc/grpc-js';
 import { loadSync, type ServiceDefinition } from '@grpc/proto-loader';
 import { expect, test } from 'vitest';
-import { memoryOf } from '../../bench/machine.ts';
 import { Producer } from '../../client/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
+import { memoryOf } from '../bench/machine.ts';
 import { byLevel } from '../levels/level.ts';
 import {
   gantry,

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { HiddenObjects } from '../../broker/mod.ts';
-import { openBucket } from '../../bucket/mod.ts';
+import { openBucket } from '../../network/bucket/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { Scratch } from '../processes/scratch.ts';
 import {

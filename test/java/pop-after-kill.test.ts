@@ -1,12 +1,12 @@
 /** The Java broker cannot read our journal, so RocketMQ's formats must lose nothing at any moment. */
 import { readFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
-import { PopClient } from '../../simulation/mod.ts';
 import type { Three } from '../fakes/pop-world.ts';
 import { startBroker } from '../processes/gantry.ts';
 import { startJavaBroker } from '../processes/java.ts';
 import { Scratch } from '../processes/scratch.ts';
 import { Wire } from '../processes/wire.ts';
+import { PopClient } from '../simulation/mod.ts';
 import { createTopic, send } from './pending.ts';
 import { settingsOf } from './stores.ts';
 

@@ -4,9 +4,9 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'vitest';
-import { PopClient, type PopFields, type PoppedMessage } from '../../simulation/mod.ts';
 import type { Three } from '../fakes/pop-world.ts';
 import type { Wire } from '../processes/wire.ts';
+import { PopClient, type PopFields, type PoppedMessage } from '../simulation/mod.ts';
 import { createTopic, send } from './pending.ts';
 
 export interface LeftPops {

@@ -1,12 +1,12 @@
 /** A store with priorities, group attributes and suspended messages goes to RocketMQ 5.5 and back. */
 import { expect, test } from 'vitest';
 import { subscriptionGroupConfig } from '../../protocol/bodies/mod.ts';
-import { PopClient } from '../../simulation/mod.ts';
 import type { BrokerProcess } from '../processes/broker-process.ts';
 import { startBroker } from '../processes/gantry.ts';
 import { startNewerBroker } from '../processes/java.ts';
 import { Scratch } from '../processes/scratch.ts';
 import { Wire } from '../processes/wire.ts';
+import { PopClient } from '../simulation/mod.ts';
 import { createTopic, send } from './pending.ts';
 
 const GET_MAX_OFFSET = 30;

@@ -1,7 +1,7 @@
 /** Sends shapes to one server of a small cluster, and checks the cluster after each. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Prng } from '../../simulation/mod.ts';
 import { firstSeed, isSearch } from '../levels/level.ts';
+import { Prng } from '../simulation/mod.ts';
 import type { Shape } from './json-shapes.ts';
 import { type Role, SmallCluster } from './small-cluster.ts';
 

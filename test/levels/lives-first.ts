@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { root } from '../../tools/tree.ts';
 
-const FOLDER = join(root, 'simulation/');
+const FOLDER = join(root, 'test/simulation/');
 
 export class LivesFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {

@@ -5,7 +5,7 @@
  * its project. In all other folders, tests run inside their process. There the suffix also chooses the
  * project: a file with one is a long simulation, and must work with little processor time.
  */
-import { layers } from '../../tools/architecture.ts';
+import { sourceFolders } from '../../tools/architecture.ts';
 import { type Level, levels } from './level.ts';
 
 /** The projects that start other programs. */
@@ -26,7 +26,8 @@ interface Patterns {
   readonly exclude: string[];
 }
 
-const SOURCES = `{${layers.flat().join(',')},tools,bench}`;
+const SOURCES = `{${sourceFolders.join(',')},tools,test/bench}`;
+const SIMULATOR = 'test/simulation';
 const ANY = '**/*.test.ts';
 const suffixed = (level: Level): string => `**/*.${level}.test.ts`;
 
@@ -45,11 +46,14 @@ function patternsIn(project: Project, chosen: readonly Level[]): Patterns {
   const withSuffix = levels.map(suffixed);
   if (project === 'unit') return { include: [`${SOURCES}/${ANY}`], exclude: withSuffix };
   if (project === 'architecture') {
-    return { include: [`test/${ANY}`], exclude: [...withSuffix, ...elsewhere] };
+    return {
+      include: [`test/${ANY}`],
+      exclude: [...withSuffix, ...elsewhere, `${SIMULATOR}/**`, 'test/bench/**'],
+    };
   }
   if (project === 'simulation') {
     const long = withSuffix.flatMap((it) => [`${SOURCES}/${it}`, `test/${it}`]);
-    return { include: [`simulation/${ANY}`, ...long], exclude: elsewhere };
+    return { include: [`${SIMULATOR}/${ANY}`, ...long], exclude: elsewhere };
   }
   const { folders, usual } = outside[project];
   const files = chosen.includes(usual) ? [ANY] : withSuffix;

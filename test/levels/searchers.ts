@@ -1,9 +1,9 @@
 /** The ways to search, one row each. A searcher makes commands, and reads the findings in their output. */
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { Prng } from '../../simulation/mod.ts';
 import { root } from '../../tools/tree.ts';
 import { targets } from '../fuzz/targets.ts';
+import { Prng } from '../simulation/mod.ts';
 import { outside } from './projects.ts';
 import type { TestFile } from './test-files.ts';
 

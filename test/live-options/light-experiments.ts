@@ -1,8 +1,8 @@
 /** What clients see of each live option of light queues, before and after it changes. */
 import { brokerLiteInfo } from '../../protocol/bodies/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { LiteClient } from '../../simulation/mod.ts';
 import { BROKER_AT } from '../fakes/broker-world.ts';
+import { LiteClient } from '../simulation/mod.ts';
 import type { Experiment, OptionWorld } from './option-world.ts';
 
 let names = 0;

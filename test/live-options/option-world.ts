@@ -1,14 +1,14 @@
 /** A broker that runs with one set of options, and what its clients see of them. */
 
 import { DirectAdmin } from '../../client/mod.ts';
+import { RemotingClient } from '../../network/remoting/mod.ts';
 import type { brokerRequests } from '../../protocol/mod.ts';
 import { type Command, type Credentials, decodeRecords } from '../../protocol/mod.ts';
-import { RemotingClient } from '../../remoting/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
-import { pushHeartbeatOf } from '../../simulation/life/group-client.ts';
-import type { Host, Simulation } from '../../simulation/mod.ts';
 import type { MessageStore, StoreOptions } from '../../store/mod.ts';
 import { BROKER_AT, pullHeader, requestOf, sendHeader } from '../fakes/broker-world.ts';
+import { pushHeartbeatOf } from '../simulation/life/group-client.ts';
+import type { Host, Simulation } from '../simulation/mod.ts';
 
 type Name = Extract<keyof typeof brokerRequests, string>;
 

@@ -1,12 +1,13 @@
 /** What clients see of each live option of POP, before and after it changes. */
+
+import { RemotingClient } from '../../network/remoting/mod.ts';
 import { assignmentAnswer, assignmentRequest, heartbeatData } from '../../protocol/bodies/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
-import { RemotingClient } from '../../remoting/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { nameServerProgram } from '../../simulation/clusters/servers.ts';
-import { topicOf } from '../../simulation/life/group-client.ts';
 import { BROKER_AT } from '../fakes/broker-world.ts';
 import { popClientOf } from '../fakes/pop-world.ts';
+import { nameServerProgram } from '../simulation/clusters/servers.ts';
+import { topicOf } from '../simulation/life/group-client.ts';
 import type { Experiment, OptionWorld } from './option-world.ts';
 
 let groups = 0;

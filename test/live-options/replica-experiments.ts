@@ -1,14 +1,16 @@
 /** What clients see of the live options of replication. */
-import { brokerRequests, isOneway } from '../../protocol/mod.ts';
-import { answer, type Dispatcher, RemotingClient, RemotingServer } from '../../remoting/mod.ts';
-import { sleep } from '../../runtime/mod.ts';
+
 import {
-  brokerProgram,
-  controllerProgram,
-  SMALL_FILES,
-} from '../../simulation/clusters/servers.ts';
-import { GroupClient } from '../../simulation/life/group-client.ts';
+  answer,
+  type Dispatcher,
+  RemotingClient,
+  RemotingServer,
+} from '../../network/remoting/mod.ts';
+import { brokerRequests, isOneway } from '../../protocol/mod.ts';
+import { sleep } from '../../runtime/mod.ts';
 import { pullHeader } from '../fakes/broker-world.ts';
+import { brokerProgram, controllerProgram, SMALL_FILES } from '../simulation/clusters/servers.ts';
+import { GroupClient } from '../simulation/life/group-client.ts';
 import type { Experiment, OptionWorld as World } from './option-world.ts';
 
 const elected = ['brokerName=orders', 'enableControllerMode=true', 'controllerAddr=n0:9878'];

@@ -1,6 +1,7 @@
 /** What clients see of the live options about accepting and saving messages. */
+
+import { RemotingServer } from '../../network/remoting/mod.ts';
 import { decodeRecords, nameServerRequests, parseProperties } from '../../protocol/mod.ts';
-import { RemotingServer } from '../../remoting/mod.ts';
 import { readBytes, sleep } from '../../runtime/mod.ts';
 import { pullHeader, STORE, sendHeader } from '../fakes/broker-world.ts';
 import type { Experiment, OptionWorld as World } from './option-world.ts';

@@ -14,9 +14,9 @@ import {
   responseCodes,
 } from '../../protocol/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { PopClient } from '../../simulation/clients/pop-client.ts';
-import type { Fields, GroupClient } from '../../simulation/life/group-client.ts';
-import { begin, endOf, heartbeatOf } from '../../simulation/life/transactions.ts';
+import { PopClient } from '../simulation/clients/pop-client.ts';
+import type { Fields, GroupClient } from '../simulation/life/group-client.ts';
+import { begin, endOf, heartbeatOf } from '../simulation/life/transactions.ts';
 
 /** The commit of each released format, oldest first. The first two both had the version 0.1.0. */
 export const RELEASES = ['c8a80ed', 'd2f7dcd', 'd94bde4', 'f07f8be0'] as const;

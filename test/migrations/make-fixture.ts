@@ -11,12 +11,12 @@ import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { zstdCompressSync } from 'node:zlib';
-import { RemotingClient } from '../../remoting/mod.ts';
+import { RemotingClient } from '../../network/remoting/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
-import { GroupClient } from '../../simulation/life/group-client.ts';
 import { startController, waitForMaster } from '../processes/controller.ts';
 import { startBroker } from '../processes/gantry.ts';
 import { Scratch } from '../processes/scratch.ts';
+import { GroupClient } from '../simulation/life/group-client.ts';
 import { contentsOf, hasController, RELEASES, type Release, SETTINGS } from './contents.ts';
 
 const BROKER = '127.0.74.1:10911';

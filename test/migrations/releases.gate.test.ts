@@ -2,9 +2,9 @@
 import { describe, expect, test } from 'vitest';
 import type { Controller } from '../../controller/mod.ts';
 import { readText } from '../../runtime/mod.ts';
-import { brokerProgram, controllerProgram } from '../../simulation/clusters/servers.ts';
-import { GroupClient } from '../../simulation/life/group-client.ts';
-import { type Host, Simulation } from '../../simulation/mod.ts';
+import { brokerProgram, controllerProgram } from '../simulation/clusters/servers.ts';
+import { GroupClient } from '../simulation/life/group-client.ts';
+import { type Host, Simulation } from '../simulation/mod.ts';
 import { unpack } from '../stores/archive.ts';
 import {
   contentsOf,

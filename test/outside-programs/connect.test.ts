@@ -4,9 +4,9 @@
  */
 import { expect, test } from 'vitest';
 import { responseCodes } from '../../protocol/mod.ts';
-import type { ProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
-import { withProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
-import { topicOf } from '../../simulation/life/group-client.ts';
+import type { ProxiedCluster } from '../simulation/clusters/proxied-cluster.ts';
+import { withProxiedCluster } from '../simulation/clusters/proxied-cluster.ts';
+import { topicOf } from '../simulation/life/group-client.ts';
 import { BROKER_NAME, bodiesOf, RemotingProgram } from './remoting-program.ts';
 
 const LIBRARY_4_9_5 = 403;

@@ -1,8 +1,8 @@
 /** What the Flink connector asks for. Its sources pull; Flink's checkpoints hold their offsets. */
 import { expect, test } from 'vitest';
 import { encodeBatch, responseCodes } from '../../protocol/mod.ts';
-import type { ProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
-import { withProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
+import type { ProxiedCluster } from '../simulation/clusters/proxied-cluster.ts';
+import { withProxiedCluster } from '../simulation/clusters/proxied-cluster.ts';
 import { BROKER_NAME, bodiesOf, RemotingProgram } from './remoting-program.ts';
 
 const LIBRARY_5_1_1 = 435;

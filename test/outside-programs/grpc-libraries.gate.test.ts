@@ -3,6 +3,8 @@
 import { createHmac, hash } from 'node:crypto';
 import { deflateSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
+import { ADMIN } from '../cluster/spec.ts';
+import { signedMetadata, withClosedCluster } from '../fakes/closed-cluster.ts';
 import {
   ack,
   codeOf,
@@ -13,9 +15,7 @@ import {
   send,
   TOPIC,
   withProxiedCluster,
-} from '../../simulation/clusters/proxied-cluster.ts';
-import { ADMIN } from '../cluster/spec.ts';
-import { signedMetadata, withClosedCluster } from '../fakes/closed-cluster.ts';
+} from '../simulation/clusters/proxied-cluster.ts';
 import { RemotingProgram } from './remoting-program.ts';
 
 const CLIENT_TYPE = { PRODUCER: 1, PUSH_CONSUMER: 2 };

@@ -1,8 +1,8 @@
 /** What RocketMQ's MQTT server asks for. It keeps each MQTT topic and filter in a light queue. */
 import { expect, test } from 'vitest';
 import { responseCodes } from '../../protocol/mod.ts';
-import type { ProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
-import { withProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
+import type { ProxiedCluster } from '../simulation/clusters/proxied-cluster.ts';
+import { withProxiedCluster } from '../simulation/clusters/proxied-cluster.ts';
 import { bodiesOf, messagesOf, RemotingProgram } from './remoting-program.ts';
 
 const LIBRARY_5_1_3 = 439;

@@ -11,7 +11,7 @@ import {
   nameServerRequests,
   PropertyList,
 } from '../../protocol/mod.ts';
-import type { ProxiedCluster } from '../../simulation/clusters/proxied-cluster.ts';
+import type { ProxiedCluster } from '../simulation/clusters/proxied-cluster.ts';
 
 type Fields = Readonly<Record<string, string | number | boolean>>;
 type BrokerRequest = keyof typeof brokerRequests;

@@ -2,7 +2,7 @@
 import { copyFileSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { ownVersion } from '../../command/mod.ts';
+import { ownVersion } from '../../runtime/command/mod.ts';
 import { findHelm, renderChart } from '../../tools/charts/helm.ts';
 import { Apt } from '../../tools/release/debian.ts';
 import { Running } from '../processes/running.ts';

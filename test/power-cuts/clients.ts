@@ -5,16 +5,16 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
-import { MessageKinds, OUTCOME_MS } from '../../simulation/clients/message-kinds.ts';
-import { GroupClient } from '../../simulation/life/group-client.ts';
-import { AdminModel } from '../../simulation/life/models/admin-model.ts';
-import { KeyModel } from '../../simulation/life/models/key-model.ts';
-import { LiteModel } from '../../simulation/life/models/lite-model.ts';
-import type { Model } from '../../simulation/life/models/model.ts';
-import { PopModel } from '../../simulation/life/models/pop-model.ts';
 import { check, describeViolations, type Rule } from '../history/checker.ts';
 import type { Event } from '../history/events.ts';
 import { Recording } from '../history/recording.ts';
+import { MessageKinds, OUTCOME_MS } from '../simulation/clients/message-kinds.ts';
+import { GroupClient } from '../simulation/life/group-client.ts';
+import { AdminModel } from '../simulation/life/models/admin-model.ts';
+import { KeyModel } from '../simulation/life/models/key-model.ts';
+import { LiteModel } from '../simulation/life/models/lite-model.ts';
+import type { Model } from '../simulation/life/models/model.ts';
+import { PopModel } from '../simulation/life/models/pop-model.ts';
 import { QueueClients } from './queue-clients.ts';
 
 const WAIT_MS_MAX = 30_000;

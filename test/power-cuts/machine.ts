@@ -10,7 +10,7 @@ import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import fs from 'node:fs';
 import { basename, join } from 'node:path';
-import type { Prng } from '../../simulation/mod.ts';
+import type { Prng } from '../simulation/mod.ts';
 
 const IMAGE_BYTES = 1 << 30;
 const PAGE_BYTES = 4096;

@@ -1,9 +1,9 @@
 /** Producers, a consumer and a reader of one queue, which write a history. */
 import { decodeRecords, formatProperty, responseCodes } from '../../protocol/mod.ts';
-import type { GroupClient } from '../../simulation/life/group-client.ts';
-import type { Connect } from '../../simulation/life/models/model.ts';
-import { readQueue } from '../../simulation/life/models/queue-model.ts';
 import type { Write } from '../history/events.ts';
+import type { GroupClient } from '../simulation/life/group-client.ts';
+import type { Connect } from '../simulation/life/models/model.ts';
+import { readQueue } from '../simulation/life/models/queue-model.ts';
 
 const TOPIC = 'listed';
 const GROUP = 'followers';

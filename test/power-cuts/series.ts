@@ -4,12 +4,12 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CONTAINED } from '../../runtime/mod.ts';
-import { SHORT_WAITS } from '../../simulation/clients/message-kinds.ts';
-import { SMALL_FILES } from '../../simulation/clusters/servers.ts';
-import { Prng } from '../../simulation/mod.ts';
 import { type BrokerPlace, ready } from '../processes/broker-process.ts';
 import { runBroker } from '../processes/gantry.ts';
 import type { Running } from '../processes/running.ts';
+import { SHORT_WAITS } from '../simulation/clients/message-kinds.ts';
+import { SMALL_FILES } from '../simulation/clusters/servers.ts';
+import { Prng } from '../simulation/mod.ts';
 import { Clients, type Counts } from './clients.ts';
 import { Machine } from './machine.ts';
 

@@ -2,8 +2,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import Value from 'typebox/value';
-import { loadConfig } from '../../config/mod.ts';
 import * as role from '../../dashboard/mod.ts';
+import { loadConfig } from '../../runtime/config/mod.ts';
 import { consoleLog, nodeRuntime } from '../../runtime/node/mod.ts';
 import { root } from '../../tools/tree.ts';
 import { gantry, optionFile } from './gantry.ts';

@@ -6,20 +6,20 @@ import {
   startBroker,
   type TierThreads,
 } from '../../broker/mod.ts';
-import type { Bucket } from '../../bucket/mod.ts';
-import { loadConfig } from '../../config/mod.ts';
+import type { Bucket } from '../../network/bucket/mod.ts';
 import { kvTable } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, type Command, decodeRecords } from '../../protocol/mod.ts';
+import { loadConfig } from '../../runtime/config/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import {
   type brokerProgram,
   controllerProgram,
   STORE,
   writtenOf,
-} from '../../simulation/clusters/servers.ts';
-import { Cluster, LOG_FILE_BYTES, ONE_CONTROLLER } from '../../simulation/life/cluster.ts';
-import { type Fields, GroupClient, pullOf } from '../../simulation/life/group-client.ts';
-import type { Host } from '../../simulation/mod.ts';
+} from '../simulation/clusters/servers.ts';
+import { Cluster, LOG_FILE_BYTES, ONE_CONTROLLER } from '../simulation/life/cluster.ts';
+import { type Fields, GroupClient, pullOf } from '../simulation/life/group-client.ts';
+import type { Host } from '../simulation/mod.ts';
 import { age } from '../stores/aging.ts';
 import { MemoryBucket } from './memory-bucket.ts';
 

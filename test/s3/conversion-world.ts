@@ -1,11 +1,11 @@
 /** A simulated machine with a store that RocketMQ has tiered. */
 import { brokerSchema, convertTieredStore, offlineStoreOptions } from '../../broker/mod.ts';
-import { loadConfig } from '../../config/mod.ts';
 import { type DecodedRecord, decodeRecord, decodeRecords } from '../../protocol/mod.ts';
+import { loadConfig } from '../../runtime/config/mod.ts';
 import type { Disk } from '../../runtime/mod.ts';
-import { STORE } from '../../simulation/clusters/servers.ts';
-import { LOG_FILE_BYTES } from '../../simulation/life/cluster.ts';
-import type { Host } from '../../simulation/mod.ts';
+import { STORE } from '../simulation/clusters/servers.ts';
+import { LOG_FILE_BYTES } from '../simulation/life/cluster.ts';
+import type { Host } from '../simulation/mod.ts';
 import { KEY_PATH, keyLine } from '../stores/keys.ts';
 import { TIER, TieredByRocketmq } from '../stores/tiered-by-rocketmq.ts';
 import { PLACE, TIERED, TierWorld } from './tier-world.ts';

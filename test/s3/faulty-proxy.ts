@@ -8,7 +8,7 @@ import { Agent, request as forward, type IncomingMessage, type ServerResponse } 
 import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { Prng } from '../../simulation/core/prng.ts';
+import { Prng } from '../simulation/core/prng.ts';
 import type { Seaweed } from './seaweed.ts';
 
 const REFUSALS = { error: [500, 'InternalError'], throttling: [503, 'SlowDown'] } as const;

@@ -1,5 +1,5 @@
 /** A bucket in memory, which the processes of a simulation share. */
-import { type Bucket, BucketError, type Versions } from '../../bucket/mod.ts';
+import { type Bucket, BucketError, type Versions } from '../../network/bucket/mod.ts';
 import { type Clock, sleep } from '../../runtime/mod.ts';
 
 const PAGE_OBJECTS = 3;

@@ -12,7 +12,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { buffer } from 'node:stream/consumers';
 import { onTestFinished } from 'vitest';
-import { type Bucket, type BucketSettings, openBucket } from '../../bucket/mod.ts';
+import { type Bucket, type BucketSettings, openBucket } from '../../network/bucket/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { authority, serverCertificate, serverKey } from '../fakes/certificates.ts';

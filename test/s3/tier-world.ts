@@ -1,9 +1,9 @@
 /** Simulated brokers whose log leaves the disk as soon as it is in the bucket. */
 import { equal } from 'node:assert/strict';
 import { decodeRecords } from '../../protocol/mod.ts';
-import { STORE } from '../../simulation/clusters/servers.ts';
-import { topicOf } from '../../simulation/life/group-client.ts';
-import type { Host } from '../../simulation/mod.ts';
+import { STORE } from '../simulation/clusters/servers.ts';
+import { topicOf } from '../simulation/life/group-client.ts';
+import type { Host } from '../simulation/mod.ts';
 import { KEY_PATH, keyLine } from '../stores/keys.ts';
 import { BackupWorld } from './backup-world.ts';
 

@@ -5,17 +5,17 @@
 
 import { expect, test } from 'vitest';
 import { brokerSchema } from '../../broker/mod.ts';
+import type { Outgoing } from '../../network/remoting/mod.ts';
 import { brokerRequests, type Command, parseOffsetMessageId } from '../../protocol/mod.ts';
 import { type CallName, calls, type OperationName, operations } from '../../proxy/mod.ts';
-import type { Outgoing } from '../../remoting/mod.ts';
 import { NetworkError } from '../../runtime/mod.ts';
-import { Prng } from '../../simulation/mod.ts';
-import { seeds } from '../../simulation/seeds.ts';
 import { ADMIN, SERVERS } from '../cluster/spec.ts';
 import type { ClosedCluster } from '../fakes/closed-cluster.ts';
 import { withClosedCluster } from '../fakes/closed-cluster.ts';
 import { metricsPageOf } from '../fakes/metrics-page.ts';
 import { byLevel } from '../levels/level.ts';
+import { Prng } from '../simulation/mod.ts';
+import { seeds } from '../simulation/seeds.ts';
 import { grpcTemplate, httpTemplate, isForTeams, ownRequest } from '../teams/requests.ts';
 import { Application, BROKER_SETTINGS, FEATURES, WAIT_MS } from '../teams/team.ts';
 import { Extremes, NUMBERS, TEXTS } from './extremes.ts';

@@ -1,4 +1,6 @@
 /** Puts extreme values into well-formed requests: long, deep, many, negative and empty ones. */
+
+import type { Outgoing } from '../../network/remoting/mod.ts';
 import {
   formatProperty,
   HALF_TOPIC,
@@ -9,8 +11,7 @@ import {
   TIMER_TOPIC,
 } from '../../protocol/mod.ts';
 import type { MessageCodec } from '../../proxy/mod.ts';
-import type { Outgoing } from '../../remoting/mod.ts';
-import type { Prng } from '../../simulation/mod.ts';
+import type { Prng } from '../simulation/mod.ts';
 import { OF_GROUPS, OF_TOPICS } from '../teams/places.ts';
 
 /** `long-lists.gate.test.ts` has more. */

@@ -6,13 +6,12 @@
 
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { HistogramSeries } from '../../metrics/mod.ts';
+import { INTERNAL_ERROR, ServerConnection } from '../../network/remoting/mod.ts';
 import * as bodies from '../../protocol/bodies/mod.ts';
 import { type Command } from '../../protocol/mod.ts';
 import { type CallName, calls, codeName, type OperationName, operations } from '../../proxy/mod.ts';
-import { INTERNAL_ERROR, ServerConnection } from '../../remoting/mod.ts';
+import { HistogramSeries } from '../../runtime/metrics/mod.ts';
 import { FatalError, InternalErrors } from '../../runtime/mod.ts';
-import type { Host } from '../../simulation/mod.ts';
 import { readTree, root } from '../../tools/tree.ts';
 import { ADMIN, SERVERS } from '../cluster/spec.ts';
 import type { ClosedCluster } from '../fakes/closed-cluster.ts';
@@ -20,6 +19,7 @@ import { withClosedCluster } from '../fakes/closed-cluster.ts';
 import { metricsPageOf } from '../fakes/metrics-page.ts';
 import { PLANTED, plantBug, replaceMethod } from '../fakes/planted-bug.ts';
 import { isAtLeast } from '../levels/level.ts';
+import type { Host } from '../simulation/mod.ts';
 import { Application, BROKER_SETTINGS } from '../teams/team.ts';
 import { addressOf, findLeader, SERVED, type Served, usualRequest } from './usual-requests.ts';
 

@@ -1,5 +1,6 @@
 /** A well-formed request for each row of the tables of requests, and the servers that take it. */
 
+import type { Outgoing } from '../../network/remoting/mod.ts';
 import {
   brokerRequests,
   containerRequests,
@@ -8,10 +9,9 @@ import {
   nameServerRequests,
   type RequestRow,
 } from '../../protocol/mod.ts';
-import type { Outgoing } from '../../remoting/mod.ts';
-import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
 import { bodySamples } from '../fakes/body-samples.ts';
 import { type ClosedCluster } from '../fakes/closed-cluster.ts';
+import { NAME_SERVER } from '../simulation/clusters/specs.ts';
 import { BODIES, type Decisions, FIELDS } from '../teams/places.ts';
 import { encodeRemoting, isForTeams, ownRequest, remotingTemplate } from '../teams/requests.ts';
 import type { Application } from '../teams/team.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { Producer } from '../../client/mod.ts';
 import { makeCertificate } from '../../runtime/mod.ts';
-import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
 import { serverCertificate, serverKey } from '../fakes/certificates.ts';
+import { NAME_SERVER } from '../simulation/clusters/specs.ts';
 import { CERTIFICATES, WAYS, World } from './world.ts';
 
 const END_MS = Date.UTC(2100, 0);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
 import { ADMIN } from '../cluster/spec.ts';
+import { NAME_SERVER } from '../simulation/clusters/specs.ts';
 import { TOKENS, WAYS, World } from './world.ts';
 
 const SECONDS = 6;

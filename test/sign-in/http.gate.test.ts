@@ -1,8 +1,8 @@
 /** What only HTTP has. The other tests of this folder have it as one of their ways. */
 
 import { expect, test } from 'vitest';
-import { ApiClient, signInHeaders } from '../../simulation/clients/api-client.ts';
 import { ADMIN } from '../cluster/spec.ts';
+import { ApiClient, signInHeaders } from '../simulation/clients/api-client.ts';
 import { CERTIFICATES, TOKENS, World } from './world.ts';
 
 const PROXY = { host: 'proxy0', port: 8081 };

@@ -1,8 +1,8 @@
 import { createHmac, generateKeyPairSync } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { Tokens } from '../../access/mod.ts';
+import { Tokens } from '../../network/access/mod.ts';
 import { ConnectionDuplex, makeCertificate, sleep, tlsModule } from '../../runtime/mod.ts';
-import { Simulation } from '../../simulation/mod.ts';
+import { Simulation } from '../simulation/mod.ts';
 import { FakeIssuer } from './issuer.ts';
 import { verifyAtOnce } from './world.ts';
 

@@ -1,11 +1,11 @@
 import { expect, test, vi } from 'vitest';
-import { FastCheck, RemotingGuard } from '../../access/mod.ts';
 import { Consumer, Producer } from '../../client/mod.ts';
+import { FastCheck, RemotingGuard } from '../../network/access/mod.ts';
+import { RemotingClient, ServerConnection } from '../../network/remoting/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
-import { RemotingClient, ServerConnection } from '../../remoting/mod.ts';
-import { codeOf, RECEIVE } from '../../simulation/clusters/proxied-cluster.ts';
-import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
 import { ADMIN, SERVERS } from '../cluster/spec.ts';
+import { codeOf, RECEIVE } from '../simulation/clusters/proxied-cluster.ts';
+import { NAME_SERVER } from '../simulation/clusters/specs.ts';
 import { metadataOf, TOKENS, WAYS, World } from './world.ts';
 
 const SHOP = { hasPassword: false, tokenSubject: 'corp:shop' };

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
 import { ADMIN } from '../cluster/spec.ts';
 import { FakeInvocation } from '../fakes/invocation.ts';
 import { runCommand } from '../fakes/operation-commands.ts';
+import { NAME_SERVER } from '../simulation/clusters/specs.ts';
 import { TOKENS, World } from './world.ts';
 
 test('each command that sets a token subject warns of the groups that lack its issuer', () =>

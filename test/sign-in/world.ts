@@ -2,17 +2,17 @@
 
 import { createHmac, KeyObject, verify } from 'node:crypto';
 import { vi } from 'vitest';
+import { clientTls, overTls, RemotingClient, signing } from '../../network/remoting/mod.ts';
 import type { UserInfo } from '../../protocol/bodies/mod.ts';
 import { type Credentials, responseCodeName } from '../../protocol/mod.ts';
-import { clientTls, overTls, RemotingClient, signing } from '../../remoting/mod.ts';
 import { type KeyPair, makeCertificate, type Runtime } from '../../runtime/mod.ts';
-import { ApiClient, signInHeaders } from '../../simulation/clients/api-client.ts';
-import { GrpcClient } from '../../simulation/clients/grpc-client.ts';
-import { codeOf, message, send } from '../../simulation/clusters/proxied-cluster.ts';
 import { ADMIN } from '../cluster/spec.ts';
 import { authority } from '../fakes/certificates.ts';
 import type { ClosedCluster } from '../fakes/closed-cluster.ts';
 import { ENFORCED_TLS, withClosedCluster } from '../fakes/closed-cluster.ts';
+import { ApiClient, signInHeaders } from '../simulation/clients/api-client.ts';
+import { GrpcClient } from '../simulation/clients/grpc-client.ts';
+import { codeOf, message, send } from '../simulation/clusters/proxied-cluster.ts';
 import { FakeIssuer } from './issuer.ts';
 
 export const WAYS = ['master', 'slave', 'proxy', 'gRPC', 'HTTP'] as const;

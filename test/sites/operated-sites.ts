@@ -13,6 +13,7 @@ import {
   SECRET_FOLDERS,
 } from '../../manifest/mod.ts';
 import { nameServerSchema } from '../../nameserver/mod.ts';
+import { signing } from '../../network/remoting/mod.ts';
 import { type ClusterAccess, liveAccess } from '../../operator/admin/mod.ts';
 import {
   type KubeObject,
@@ -21,14 +22,13 @@ import {
   resources,
 } from '../../operator/kube/mod.ts';
 import { proxySchema } from '../../proxy/mod.ts';
-import { signing } from '../../remoting/mod.ts';
 import { makeCertificate, type Runtime, sleep } from '../../runtime/mod.ts';
-import * as servers from '../../simulation/clusters/servers.ts';
-import { GroupClient } from '../../simulation/life/group-client.ts';
-import { type Host, Simulation } from '../../simulation/mod.ts';
 import { KubeContext } from '../fakes/operator/kube-context.ts';
 import { playSet } from '../fakes/operator/played-sets.ts';
 import { MemoryBucket } from '../s3/memory-bucket.ts';
+import * as servers from '../simulation/clusters/servers.ts';
+import { GroupClient } from '../simulation/life/group-client.ts';
+import { type Host, Simulation } from '../simulation/mod.ts';
 
 const KEYS = {
   broker: keyTable(brokerSchema),

@@ -10,7 +10,6 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { CONTAINED } from '../../runtime/mod.ts';
-import { Prng } from '../../simulation/mod.ts';
 import { setup as build } from '../built.ts';
 import { targetIn } from '../chaos/group.ts';
 import { type ProcessFaultName, processFaults } from '../cluster/process-faults.ts';
@@ -20,6 +19,7 @@ import { HistoryFile } from '../history/history-file.ts';
 import { SlidingHistory } from '../history/sliding-history.ts';
 import { Running } from '../processes/running.ts';
 import { type Columns, markdownTable, reportTo, runName } from '../report.ts';
+import { Prng } from '../simulation/mod.ts';
 import { type Addresses, DELIVERY_MS_MAX } from './clients.ts';
 import {
   describeFiles,

@@ -1,6 +1,7 @@
 /** Lets hours pass for a store, without simulating them. */
-import type { Host } from '../../simulation/mod.ts';
+
 import type { MessageStore } from '../../store/mod.ts';
+import type { Host } from '../simulation/mod.ts';
 
 /** Unlike after a jump of the clock, the store's messages are older then. */
 export function age(

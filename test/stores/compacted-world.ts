@@ -1,8 +1,8 @@
 /** A broker on the simulated runtime with a compacted topic, tiny files and a log that expires at once. */
 import { decodeRecords, parseProperties, responseCodes } from '../../protocol/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { topicOf } from '../../simulation/life/group-client.ts';
 import { type BrokerWorld, pullHeader, sendHeader } from '../fakes/broker-world.ts';
+import { topicOf } from '../simulation/life/group-client.ts';
 
 export const ALL_HOURS = `deleteWhen=${Array.from({ length: 24 }, (_, hour) => hour).join(';')}`;
 export const COMPACTING = [

@@ -3,6 +3,7 @@
  * keys, offsets and groups, and what its log says.
  */
 import { startBroker } from '../../broker/mod.ts';
+import { RemotingClient } from '../../network/remoting/mod.ts';
 import { subscriptionGroupConfig } from '../../protocol/bodies/mod.ts';
 import {
   brokerRequests,
@@ -12,11 +13,10 @@ import {
   responseCodes,
   TIMER_TOPIC,
 } from '../../protocol/mod.ts';
-import { RemotingClient } from '../../remoting/mod.ts';
 import { type Disk, type Runtime, sleep } from '../../runtime/mod.ts';
-import { topicOf } from '../../simulation/life/group-client.ts';
-import { Simulation } from '../../simulation/mod.ts';
 import { BROKER_AT, brokerConfig, pullHeader, STORE, sendHeader } from '../fakes/broker-world.ts';
+import { topicOf } from '../simulation/life/group-client.ts';
+import { Simulation } from '../simulation/mod.ts';
 
 /** File contents by path, relative to the store's folder. */
 export type StoreFiles = ReadonlyMap<string, Buffer>;

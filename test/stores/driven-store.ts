@@ -9,7 +9,6 @@ import {
   WHOLE_BATCH,
 } from '../../protocol/mod.ts';
 import { assert, type Runtime } from '../../runtime/mod.ts';
-import { type DiskFaults, type Host, Simulation } from '../../simulation/mod.ts';
 import {
   Append,
   Appended,
@@ -19,6 +18,7 @@ import {
   QueueRead,
   type StoreOptions,
 } from '../../store/mod.ts';
+import { type DiskFaults, type Host, Simulation } from '../simulation/mod.ts';
 
 export const FOLDER = '/data/store';
 

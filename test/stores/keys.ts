@@ -1,7 +1,7 @@
 /** Encryption keys for simulated brokers, and a search for what they must hide. */
 import { makeKeyLine } from '../../broker/mod.ts';
-import { STORE } from '../../simulation/clusters/servers.ts';
-import type { Host } from '../../simulation/mod.ts';
+import { STORE } from '../simulation/clusters/servers.ts';
+import type { Host } from '../simulation/mod.ts';
 
 export const KEY_PATH = '/secret/keys';
 export const ENCRYPTING = `encryptionKeyPath=${KEY_PATH}`;

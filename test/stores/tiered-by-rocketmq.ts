@@ -2,8 +2,8 @@
 import { createHash } from 'node:crypto';
 import { encodeRecord, MAGIC_BLANK, SYS_FLAG } from '../../protocol/mod.ts';
 import { type Disk, makeDurableFolder } from '../../runtime/mod.ts';
-import { STORE } from '../../simulation/clusters/servers.ts';
-import { LOG_FILE_BYTES } from '../../simulation/life/cluster.ts';
+import { STORE } from '../simulation/clusters/servers.ts';
+import { LOG_FILE_BYTES } from '../simulation/life/cluster.ts';
 
 export const TIER = '/data/tier';
 const METADATA = `${STORE}/config/tieredStoreMetadata.json`;

@@ -1,5 +1,6 @@
 /** Makes requests from the tables of the product and the decisions in `places.ts`. */
-import { needsOf } from '../../access/mod.ts';
+import { needsOf } from '../../network/access/mod.ts';
+import type { Outgoing } from '../../network/remoting/mod.ts';
 import {
   type Command,
   encodeBatch,
@@ -15,7 +16,6 @@ import {
   type OperationName,
   operations,
 } from '../../proxy/mod.ts';
-import type { Outgoing } from '../../remoting/mod.ts';
 import {
   BODIES,
   type Decisions,

@@ -1,4 +1,6 @@
 /** A team's application that uses one feature: its topic, its group, its messages and its connection. */
+
+import { RemotingClient } from '../../network/remoting/mod.ts';
 import {
   ANSWER_FLAG,
   brokerRequests,
@@ -13,7 +15,6 @@ import {
   type RequestRow,
   retryTopic,
 } from '../../protocol/mod.ts';
-import { RemotingClient } from '../../remoting/mod.ts';
 import type { ClosedCluster } from '../fakes/closed-cluster.ts';
 import type { Decisions } from './places.ts';
 import { encodeRemoting, ownRequest, remotingTemplate } from './requests.ts';

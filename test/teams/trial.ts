@@ -10,11 +10,11 @@ import {
   type RequestRow,
 } from '../../protocol/mod.ts';
 import { type CallName, calls, codeName, type OperationName, operations } from '../../proxy/mod.ts';
-import type { ApiRequest } from '../../simulation/clients/api-client.ts';
-import type { GrpcClient } from '../../simulation/clients/grpc-client.ts';
-import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
 import { ADMIN, SERVERS } from '../cluster/spec.ts';
 import { type ClosedCluster } from '../fakes/closed-cluster.ts';
+import type { ApiRequest } from '../simulation/clients/api-client.ts';
+import type { GrpcClient } from '../simulation/clients/grpc-client.ts';
+import { NAME_SERVER } from '../simulation/clusters/specs.ts';
 import type { Decisions } from './places.ts';
 import {
   grpcTemplate,

@@ -8,7 +8,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
-import { formatYaml } from '../../config/yaml/mod.ts';
+import { formatYaml } from '../../runtime/config/yaml/mod.ts';
 import type { Source } from '../architecture.ts';
 import { findHelm, renderChart } from './helm.ts';
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { ownVersion } from '../../command/mod.ts';
 import { API_VERSIONS, kinds } from '../../manifest/mod.ts';
 import { operatorSchema } from '../../operator/options.ts';
+import { ownVersion } from '../../runtime/command/mod.ts';
 import { readTree } from '../tree.ts';
 import { bundleFiles } from './olm.ts';
 

@@ -4,10 +4,10 @@
  * account and grants it the rules.
  */
 import { parseAllDocuments } from 'yaml';
-import { EARLIER_VERSIONS } from '../../command/mod.ts';
-import { formatYaml } from '../../config/yaml/mod.ts';
 import { API_VERSIONS, definitions, type KindName } from '../../manifest/mod.ts';
 import { type Resource, resources } from '../../operator/kube/mod.ts';
+import { EARLIER_VERSIONS } from '../../runtime/command/mod.ts';
+import { formatYaml } from '../../runtime/config/yaml/mod.ts';
 import type { Source } from '../architecture.ts';
 import { peopleRoles } from './people.ts';
 import { roleRules } from './rules.ts';

@@ -6,7 +6,7 @@
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import { SCRIPT_NAMES } from '../../cli/scripts/script-line.ts';
-import { PLUGIN, QUICKSTART } from '../../command/mod.ts';
+import { PLUGIN, QUICKSTART } from '../../runtime/command/mod.ts';
 import { build } from '../build.ts';
 import { manifestIn, nativePackages, ownNode, packagesBeside } from '../shipped/packages.ts';
 import { root } from '../tree.ts';

@@ -92,7 +92,13 @@ test('everything that staging needs is sent to the engine, and no test is', () =
   const patterns = textOf('.dockerignore').trim().split('\n');
   const needed = [...reach('tools/image/stage.ts'), ...reach('cli/main.ts')];
   expect(needed.length).toBeGreaterThan(200);
-  const all = [...needed, 'LICENSE', 'package.json', 'package-lock.json', 'libraries/package.json'];
+  const all = [
+    ...needed,
+    'LICENSE',
+    'package.json',
+    'package-lock.json',
+    'tools/libraries/package.json',
+  ];
   const ignored = (path: string) => patterns.some((pattern) => isIgnored(path, pattern));
   expect(all.filter(ignored)).toEqual([]);
   expect(ignored('tools/image/dockerfile.test.ts')).toBe(true);

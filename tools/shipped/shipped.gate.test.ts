@@ -145,7 +145,7 @@ test('the dependencies of the workspace are exactly the libraries that shipped c
   const imported = ['cli/main.ts', 'client/mod.ts', 'dashboard/web/main.tsx'].flatMap((path) =>
     packagesImportedBy(path, seen),
   );
-  const bundled = Object.keys(manifestIn('libraries').dependencies ?? {});
+  const bundled = Object.keys(manifestIn('tools/libraries').dependencies ?? {});
   // What is installed beside the bundle is loaded by `require`, because it may be missing.
   expect(new Set(imported)).toEqual(new Set(bundled));
 });

@@ -7,6 +7,7 @@ import { place, type Rule } from './rule.ts';
 const areas = new Set([
   ...layers.flat(),
   ...beside,
+  'network',
   'docs',
   'website',
   'examples',

@@ -1,5 +1,5 @@
 /**
- * `make docs`: builds the documentation site into `website/dist/`, and checks its links. `--base`
+ * `make docs`: builds the documentation site into `tools/website/site/dist/`, and checks its links. `--base`
  * names the path at which the site will be served, and `--serve` shows it on this machine.
  */
 import { spawnSync } from 'node:child_process';
@@ -24,7 +24,7 @@ const SETTINGS: readonly Source[] = [
   { path: '.vitepress/config.js', text: "export { default } from '../../config.js';" },
   { path: '.vitepress/theme/index.js', text: "export { default } from '../../../theme.js';" },
 ];
-const website = join(root, 'website');
+const website = join(root, 'tools/website/site');
 const [input, output] = [join(website, 'pages'), join(website, 'dist')];
 
 const { values } = parseArgs({
@@ -47,7 +47,7 @@ const problems = findProblems(site, base);
 for (const problem of problems) console.error(problem);
 if (problems.length > 0) process.exit(1);
 const pageCount = site.filter(({ path }) => path.endsWith('.html')).length;
-console.log(`website/dist has ${pageCount} pages; all links and anchors are checked`);
+console.log(`tools/website/site/dist has ${pageCount} pages; all links and anchors are checked`);
 
 if (values.serve === true) {
   await serveSite(output, base, PORT);

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
+import { RemotingClient } from '../../../network/remoting/mod.ts';
 import type { brokerRequests } from '../../../protocol/mod.ts';
 import { PULL_FLAG, type RequestHeader, responseCodes } from '../../../protocol/mod.ts';
-import { RemotingClient } from '../../../remoting/mod.ts';
-import { SimulatedCluster } from '../../../simulation/clusters/simulated-cluster.ts';
-import { singleBroker } from '../../../simulation/clusters/specs.ts';
-import type { Simulation } from '../../../simulation/mod.ts';
 import { pullHeader, requestOf, sendHeader } from '../../../test/fakes/broker-world.ts';
+import { SimulatedCluster } from '../../../test/simulation/clusters/simulated-cluster.ts';
+import { singleBroker } from '../../../test/simulation/clusters/specs.ts';
+import type { Simulation } from '../../../test/simulation/mod.ts';
 
 type Requests = typeof brokerRequests;
 

@@ -12,6 +12,7 @@
  * - `saved-commits.ts`: how the commits from before the loss are corrected.
  */
 import { isDeepStrictEqual } from 'node:util';
+import type { ServerConnection } from '../../../network/remoting/mod.ts';
 import type { LossEntry } from '../../../protocol/bodies/mod.ts';
 import {
   CLIENT_ID,
@@ -23,7 +24,6 @@ import {
   TOOLS_GROUP,
   type WireFields,
 } from '../../../protocol/mod.ts';
-import type { ServerConnection } from '../../../remoting/mod.ts';
 import { type Clock, type Log, SampledWarning, type Timer } from '../../../runtime/mod.ts';
 import type { QueueStore } from '../../../store/mod.ts';
 import type { FindArchive } from '../../storing/archive.ts';

@@ -1,10 +1,10 @@
 /** The rule for a promotion, with many more steps than `promotions.gate.test.ts` can make on whole brokers. */
 import { expect, test } from 'vitest';
+import type { ServerConnection } from '../../../network/remoting/mod.ts';
 import { CLIENT_ID } from '../../../protocol/mod.ts';
-import type { ServerConnection } from '../../../remoting/mod.ts';
-import { Prng } from '../../../simulation/core/prng.ts';
-import { Simulation } from '../../../simulation/mod.ts';
 import { firstSeed, runsOf } from '../../../test/levels/level.ts';
+import { Prng } from '../../../test/simulation/core/prng.ts';
+import { Simulation } from '../../../test/simulation/mod.ts';
 import { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';
 import { LostOffsets, type LostOffsetsParts } from './lost-offsets.ts';
 

@@ -10,8 +10,9 @@
  * Only accepted offsets become commits and positions, so no message before them was skipped. Another
  * member's pulls are not considered, because that member may stop before it consumes the messages.
  */
+
+import type { ServerConnection } from '../../../network/remoting/mod.ts';
 import { brokerRequests } from '../../../protocol/mod.ts';
-import type { ServerConnection } from '../../../remoting/mod.ts';
 import type { Clock, SampledWarning } from '../../../runtime/mod.ts';
 import type { LogStore } from '../../../store/mod.ts';
 import type { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';

@@ -4,7 +4,7 @@
  * one reader. The reader is forgotten when they are all closed, because the client may have used
  * another master since. There is at most one entry for each connection.
  */
-import type { ServerConnection } from '../../../remoting/mod.ts';
+import type { ServerConnection } from '../../../network/remoting/mod.ts';
 
 /** A longer client id is ignored. Proxies accept only shorter ids. */
 const ID_LENGTH_MAX = 1024;

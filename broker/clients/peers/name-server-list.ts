@@ -1,11 +1,12 @@
 /** Finds a broker's name servers: in `namesrvAddr`, by a DNS lookup, or from an address server. */
-import { usesAddressServer } from '../../../config/mod.ts';
+
 import {
   askAddressServer,
   lookUpAll,
   type NameServerSource,
   NameServerWatch,
-} from '../../../remoting/mod.ts';
+} from '../../../network/remoting/mod.ts';
+import { usesAddressServer } from '../../../runtime/config/mod.ts';
 import type { Address, Runtime } from '../../../runtime/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
 

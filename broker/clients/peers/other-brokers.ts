@@ -3,12 +3,7 @@
  * comes from the newest route that names it. It is looked up again if the broker does not answer, or
  * is no master any more.
  */
-import {
-  brokerMemberGroupAnswer,
-  type TopicRouteData,
-  topicRouteData,
-} from '../../../protocol/bodies/mod.ts';
-import { Failure, MASTER_ID, nameServerRequests, responseCodes } from '../../../protocol/mod.ts';
+
 import {
   isStandbyRefusal,
   RemoteRefusal,
@@ -16,7 +11,13 @@ import {
   type Reply,
   type TypedRequest,
   type TypedRow,
-} from '../../../remoting/mod.ts';
+} from '../../../network/remoting/mod.ts';
+import {
+  brokerMemberGroupAnswer,
+  type TopicRouteData,
+  topicRouteData,
+} from '../../../protocol/bodies/mod.ts';
+import { Failure, MASTER_ID, nameServerRequests, responseCodes } from '../../../protocol/mod.ts';
 import { NetworkError, type Runtime } from '../../../runtime/mod.ts';
 import type { NameServerList } from './name-server-list.ts';
 

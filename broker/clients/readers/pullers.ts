@@ -9,8 +9,9 @@
  *
  * Positions are only in memory. Only a reader's first pull of a queue allocates.
  */
+
+import type { ServerConnection } from '../../../network/remoting/mod.ts';
 import { isSystemGroup } from '../../../protocol/mod.ts';
-import type { ServerConnection } from '../../../remoting/mod.ts';
 import type { Clock } from '../../../runtime/mod.ts';
 import type { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';
 import { type Consumers, topicsOfMembers } from '../consumers.ts';

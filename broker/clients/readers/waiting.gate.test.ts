@@ -1,6 +1,7 @@
 /** For each kind of reader: nothing that it waits for goes early, or else it is counted. */
 
 import { describe, expect, test } from 'vitest';
+import { RemotingClient } from '../../../network/remoting/mod.ts';
 import {
   heartbeatData,
   REMOVED_UNREAD_KEY,
@@ -8,11 +9,10 @@ import {
   topicConfigAndQueueMapping,
 } from '../../../protocol/bodies/mod.ts';
 import { brokerRequests, CLIENT_ID, type RequestHeader } from '../../../protocol/mod.ts';
-import { RemotingClient } from '../../../remoting/mod.ts';
-import { nameServerProgram } from '../../../simulation/clusters/servers.ts';
-import { topicOf } from '../../../simulation/life/group-client.ts';
 import { BROKER_AT, brokerConfig, pullHeader } from '../../../test/fakes/broker-world.ts';
 import { SmallDisk } from '../../../test/fakes/small-disk.ts';
+import { nameServerProgram } from '../../../test/simulation/clusters/servers.ts';
+import { topicOf } from '../../../test/simulation/life/group-client.ts';
 import { type Broker, startBroker } from '../../mod.ts';
 
 type Requests = typeof brokerRequests;

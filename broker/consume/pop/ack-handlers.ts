@@ -2,6 +2,8 @@
  * Requests about popped messages: acknowledgements and changes of the invisible time. As in
  * RocketMQ, a request with an expired or used receipt handle succeeds and changes nothing.
  */
+
+import type { Handlers } from '../../../network/remoting/mod.ts';
 import { batchAck, decodeAckBits } from '../../../protocol/bodies/mod.ts';
 import {
   type brokerRequests,
@@ -14,7 +16,6 @@ import {
   type RetryFlag,
   realTopicOf,
 } from '../../../protocol/mod.ts';
-import type { Handlers } from '../../../remoting/mod.ts';
 import { type ConsumeQueue, LOADING } from '../../../store/mod.ts';
 import { bitsOf } from './message-bits.ts';
 import { lockAfterAck, lockAfterChange, offsetsOf, unackedOf } from './order-lock.ts';

@@ -1,4 +1,6 @@
 /** Requests about which queues a push consumer reads, and whether it pulls or pops them. */
+
+import type { Handlers } from '../../../network/remoting/mod.ts';
 import {
   type AssignmentRequest,
   assignmentAnswer,
@@ -17,7 +19,6 @@ import {
   isRetryTopic,
   PERMISSION,
 } from '../../../protocol/mod.ts';
-import type { Handlers } from '../../../remoting/mod.ts';
 import type { OtherBrokers } from '../../clients/peers/other-brokers.ts';
 import type { SavedTables } from '../../tables/files/metadata.ts';
 import type { PopParts } from './parts.ts';

@@ -1,5 +1,5 @@
 /** The metrics of POP. */
-import { counter, gauge, histogram } from '../../../metrics/mod.ts';
+import { counter, gauge, histogram } from '../../../runtime/metrics/mod.ts';
 
 const popped = ['topic', 'consumer_group'] as const;
 

@@ -1,9 +1,9 @@
 /** A pop gets exactly the messages that a simple model says are visible, whatever happened before. */
 import * as fc from 'fast-check';
 import { assert, expect, test } from 'vitest';
-import type { PoppedMessage } from '../../../simulation/mod.ts';
 import { type PopWorld, withPop } from '../../../test/fakes/pop-world.ts';
 import { byLevel } from '../../../test/levels/level.ts';
+import type { PoppedMessage } from '../../../test/simulation/mod.ts';
 
 /** Time passes in whole ticks. Invisible times end between two, so that the model is exact. */
 const TICK_MS = 20_000;

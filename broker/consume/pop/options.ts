@@ -1,5 +1,5 @@
 /** The options of POP consumption. */
-import { flag, integer, oneOf } from '../../../config/mod.ts';
+import { flag, integer, oneOf } from '../../../runtime/config/mod.ts';
 
 const count = { min: 0, max: 2 ** 31 - 1, live: true } as const;
 

@@ -3,8 +3,9 @@
  * each group and topic. A list is woken when its topic or a retry topic gets messages, or when an order
  * lock ends. The options `popPollingSize` and `maxPopPollingSize` limit the lists.
  */
+
+import type { ServerConnection } from '../../../network/remoting/mod.ts';
 import { realTopicOf } from '../../../protocol/mod.ts';
-import type { ServerConnection } from '../../../remoting/mod.ts';
 import type { Timer } from '../../../runtime/mod.ts';
 import { SlicedJob, type Slices, visitInSlices } from '../../../runtime/mod.ts';
 import { type FilterKind, FilterTurns } from '../../clients/filters/filter-turns.ts';

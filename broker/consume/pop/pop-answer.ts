@@ -1,5 +1,6 @@
 /** Takes selected messages for a consumer: makes them invisible, and builds the answer to its pop. */
 
+import type { Response } from '../../../network/remoting/mod.ts';
 import type { OrderInfo } from '../../../protocol/bodies/mod.ts';
 import {
   type brokerRequests,
@@ -16,7 +17,6 @@ import {
   readLong,
   retryFlagOf,
 } from '../../../protocol/mod.ts';
-import type { Response } from '../../../remoting/mod.ts';
 import type { Address } from '../../../runtime/mod.ts';
 import { lockAfterPop } from './order-lock.ts';
 import type { PopParts } from './parts.ts';

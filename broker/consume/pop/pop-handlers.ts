@@ -1,7 +1,12 @@
 /** Requests that read messages or wait for them: pop, peek and notification. */
 
+import {
+  type Handlers,
+  NO_ANSWER,
+  type Request,
+  type Response,
+} from '../../../network/remoting/mod.ts';
 import { type brokerRequests, isOneway, responseCodes } from '../../../protocol/mod.ts';
-import { type Handlers, NO_ANSWER, type Request, type Response } from '../../../remoting/mod.ts';
 import { FatalError } from '../../../runtime/mod.ts';
 import type { FirstOffsets } from '../queues/first-offsets.ts';
 import { POP_MESSAGES_MAX } from './message-bits.ts';

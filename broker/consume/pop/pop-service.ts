@@ -3,8 +3,8 @@
  * first request. A broker without POP consumers runs no timers for POP.
  */
 
+import type { ServerConnection } from '../../../network/remoting/mod.ts';
 import { Failure, POP_JOURNAL_TOPIC, reviveTopic } from '../../../protocol/mod.ts';
-import type { ServerConnection } from '../../../remoting/mod.ts';
 import {
   changeState,
   continueSoon,

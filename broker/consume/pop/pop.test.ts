@@ -1,7 +1,7 @@
 /** What a POP consumer can rely on. */
 import { describe, expect, test, vi } from 'vitest';
+import { RemotingClient } from '../../../network/remoting/mod.ts';
 import { decodeRecords } from '../../../protocol/mod.ts';
-import { RemotingClient } from '../../../remoting/mod.ts';
 import { sendHeader } from '../../../test/fakes/broker-world.ts';
 import { popClientOf, type Three, withPop } from '../../../test/fakes/pop-world.ts';
 import { storeUnchecked } from '../../../test/stores/unchecked-message.ts';

@@ -1,5 +1,5 @@
 /** The checks of POP requests, with RocketMQ's codes. A waiting pop is checked again when it wakes. */
-import { waitMsMaxOf } from '../../../access/mod.ts';
+import { waitMsMaxOf } from '../../../network/access/mod.ts';
 import { Failure, PERMISSION, realTopicOf } from '../../../protocol/mod.ts';
 import { type QueueQuery, TOPIC_BYTES_MAX } from '../../../store/mod.ts';
 import { recordFilter } from '../../clients/filters/record-filter.ts';

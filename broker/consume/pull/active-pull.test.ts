@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import type { ServerConnection } from '../../../network/remoting/mod.ts';
 import { subscriptionGroupConfig } from '../../../protocol/bodies/mod.ts';
 import type { Command } from '../../../protocol/mod.ts';
-import type { ServerConnection } from '../../../remoting/mod.ts';
 import { type Clock, DiskError } from '../../../runtime/mod.ts';
 import type { QueueQuery, QueueRead } from '../../../store/mod.ts';
 import { queueOffset } from '../../../store/mod.ts';

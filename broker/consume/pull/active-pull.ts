@@ -4,8 +4,8 @@
  * again by the current rules. It wakes at most once a turn, however many messages arrive.
  */
 
+import { answer, refusalOf, type ServerConnection } from '../../../network/remoting/mod.ts';
 import { Failure, MASTER_ID, responseCodes } from '../../../protocol/mod.ts';
-import { answer, refusalOf, type ServerConnection } from '../../../remoting/mod.ts';
 import { type ConsumeQueue, QueueQuery, QueueRead, queueOffset } from '../../../store/mod.ts';
 import type { FilterKind } from '../../clients/filters/filter-turns.ts';
 import { type RecordFilter, recordFilter } from '../../clients/filters/record-filter.ts';

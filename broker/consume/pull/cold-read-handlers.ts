@@ -1,8 +1,9 @@
 /** Requests of operators about how much old data groups may read. */
-import { parseProperties } from '../../../config/mod.ts';
+
+import type { Handlers } from '../../../network/remoting/mod.ts';
 import { coldReadInfo } from '../../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure } from '../../../protocol/mod.ts';
-import type { Handlers } from '../../../remoting/mod.ts';
+import { parseProperties } from '../../../runtime/config/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
 import type { SubscriptionGroups } from '../../tables/groups/subscription-groups.ts';
 import type { ColdReads } from './cold-reads.ts';

@@ -1,6 +1,5 @@
 /** After a start with a cold disk, no way of reading makes a blocking call that needs the disk. */
 import { expect, test } from 'vitest';
-import { printPage } from '../../../metrics/mod.ts';
 import {
   consumeQueueAnswer,
   consumeStats,
@@ -11,6 +10,7 @@ import {
   topicStatsTable,
 } from '../../../protocol/bodies/mod.ts';
 import { type Command, decodeRecords, formatPopHandle } from '../../../protocol/mod.ts';
+import { printPage } from '../../../runtime/metrics/mod.ts';
 import { sleep } from '../../../runtime/mod.ts';
 import {
   type BrokerWorld,

@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { RemotingClient } from '../../../network/remoting/mod.ts';
 import {
   brokerRequests,
   type Command,
@@ -9,7 +10,6 @@ import {
   type Serialization,
   type WireFields,
 } from '../../../protocol/mod.ts';
-import { RemotingClient } from '../../../remoting/mod.ts';
 import { BROKER_AT, pullHeader, sendHeader, withBroker } from '../../../test/fakes/broker-world.ts';
 import { runsOf } from '../../../test/levels/level.ts';
 import { KnownTerms } from './known-terms.ts';

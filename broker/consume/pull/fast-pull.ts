@@ -5,8 +5,13 @@
  * It either does exactly the same as `pull.ts`, or does nothing and returns false. It never refuses a
  * pull itself, but leaves the refusal and its reason to `pull.ts`.
  */
+
+import {
+  type FastHandler,
+  refusalOf,
+  type ServerConnection,
+} from '../../../network/remoting/mod.ts';
 import { type HeaderScan, ONEWAY_FLAG, PULL_FLAG } from '../../../protocol/mod.ts';
-import { type FastHandler, refusalOf, type ServerConnection } from '../../../remoting/mod.ts';
 import { ActivePull } from './active-pull.ts';
 import { isOfPushConsumer } from './missing-heartbeats.ts';
 import type { Terms } from './pull-permit.ts';

@@ -1,6 +1,6 @@
 /** Pulls, and the requests that find single messages. */
 
-import { requestSeries } from '../../../remoting/mod.ts';
+import { requestSeries } from '../../../network/remoting/mod.ts';
 import { openClients } from '../../clients/feature.ts';
 import { SubscriptionRefresh } from '../../clients/subscription-refresh.ts';
 import type { Feature } from '../../kernel/hooks.ts';

@@ -2,6 +2,8 @@
  * Pulls from logical queues of static topics. The part with the wanted offset is read on this broker or
  * on another one. `pull-result.ts` translates the result to the logical queue.
  */
+
+import { type Answer, NO_ANSWER, type Request } from '../../../network/remoting/mod.ts';
 import type { TopicQueueMappingDetail } from '../../../protocol/bodies/mod.ts';
 import {
   brokerRequests,
@@ -10,7 +12,6 @@ import {
   type RequestHeader,
   responseCodes,
 } from '../../../protocol/mod.ts';
-import { type Answer, NO_ANSWER, type Request } from '../../../remoting/mod.ts';
 import { sleep } from '../../../runtime/mod.ts';
 import {
   type LogicalQueue,

@@ -1,7 +1,8 @@
 /** Requests for single messages: by log offset or by queue offset. */
+
+import type { Handlers, ServerConnection } from '../../../network/remoting/mod.ts';
 import { consumeQueueAnswer } from '../../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure, WITHHELD_RECORD } from '../../../protocol/mod.ts';
-import type { Handlers, ServerConnection } from '../../../remoting/mod.ts';
 import { andThen } from '../../../runtime/mod.ts';
 import type { LogStore, RecordStore } from '../../../store/mod.ts';
 import type { Consumers } from '../../clients/consumers.ts';

@@ -1,6 +1,7 @@
 /** If a pull needs a subscription that the broker lacks, asks the client to send it and pull again. */
+
+import type { Handlers, Request } from '../../../network/remoting/mod.ts';
 import { type brokerRequests, Failure, PULL_FLAG } from '../../../protocol/mod.ts';
-import type { Handlers, Request } from '../../../remoting/mod.ts';
 import type { SubscriptionRefresh } from '../../clients/subscription-refresh.ts';
 
 type Table = typeof brokerRequests;

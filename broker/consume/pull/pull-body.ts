@@ -5,7 +5,7 @@
  * messages of other queues lie in between. A few short ranges are copied directly after the header.
  * Many short ranges are copied into a buffer of the store.
  */
-import type { ServerConnection } from '../../../remoting/mod.ts';
+import type { ServerConnection } from '../../../network/remoting/mod.ts';
 import type { DeliveryStore, QueueRead } from '../../../store/mod.ts';
 import { PULL_HEADER_BYTES_MAX } from './pull-answer.ts';
 

@@ -1,6 +1,6 @@
 /** The types that an active pull uses: its dependencies, and the parameters of the request. */
 
-import type { ServerConnection } from '../../../remoting/mod.ts';
+import type { ServerConnection } from '../../../network/remoting/mod.ts';
 import type { Clock } from '../../../runtime/mod.ts';
 import type { DeliveryStore } from '../../../store/mod.ts';
 import type { DividedPull } from '../../clients/consumer-versions.ts';

@@ -1,5 +1,5 @@
 /** Types and the deadline rule that all handlers of pulls share. */
-import { waitMsMaxOf } from '../../../access/mod.ts';
+import { waitMsMaxOf } from '../../../network/access/mod.ts';
 import { PULL_FLAG } from '../../../protocol/mod.ts';
 import type { ConsumerVersions } from '../../clients/consumer-versions.ts';
 import type { OtherBrokers } from '../../clients/peers/other-brokers.ts';

@@ -1,13 +1,18 @@
 /** Pull requests: checked, then answered with messages or held until some arrive. */
 
 import {
+  type Handler,
+  type Handlers,
+  NO_ANSWER,
+  type Request,
+} from '../../../network/remoting/mod.ts';
+import {
   type brokerRequests,
   CLIENT_ID,
   isOneway,
   MASTER_ID,
   PULL_FLAG,
 } from '../../../protocol/mod.ts';
-import { type Handler, type Handlers, NO_ANSWER, type Request } from '../../../remoting/mod.ts';
 import { sleep } from '../../../runtime/mod.ts';
 import type { DividedPull } from '../../clients/consumer-versions.ts';
 import { hasElections } from '../../config.ts';

@@ -3,6 +3,8 @@
  * the next, older page, a client sends the key of the answer's last message as `lastKey`. For this
  * reason, a search that supports paging lists the newest message first.
  */
+
+import type { Handlers, ServerConnection } from '../../../network/remoting/mod.ts';
 import {
   type brokerRequests,
   type DecodedRecord,
@@ -16,7 +18,6 @@ import {
   type RequestHeader,
   responseCodes,
 } from '../../../protocol/mod.ts';
-import type { Handlers, ServerConnection } from '../../../remoting/mod.ts';
 import type { KeyQuery, LogStore, SearchStore } from '../../../store/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
 import type { FindArchive, Hits, KeyKind } from '../../storing/archive.ts';

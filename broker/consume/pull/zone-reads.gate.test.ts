@@ -1,18 +1,18 @@
 /** A consumer that follows `suggestWhichBrokerId` like the Java client, on simulated hosts. */
 import { expect, test } from 'vitest';
+import { RemotingClient } from '../../../network/remoting/mod.ts';
 import {
   brokerRequests,
   nameServerRequests,
   PULL_FLAG,
   responseCodes,
 } from '../../../protocol/mod.ts';
-import { RemotingClient } from '../../../remoting/mod.ts';
-import { nameServerProgram } from '../../../simulation/clusters/servers.ts';
-import { ASYNC } from '../../../simulation/life/cluster.ts';
-import type { Host } from '../../../simulation/mod.ts';
 import { pullHeader } from '../../../test/fakes/broker-world.ts';
 import { Group } from '../../../test/fakes/group-world.ts';
 import { replace } from '../../../test/planted-defects.ts';
+import { nameServerProgram } from '../../../test/simulation/clusters/servers.ts';
+import { ASYNC } from '../../../test/simulation/life/cluster.ts';
+import type { Host } from '../../../test/simulation/mod.ts';
 import { MasterLink } from '../../replication/master-link.ts';
 
 const { PULL_NOT_FOUND, PULL_OFFSET_MOVED, SUCCESS } = responseCodes;

@@ -1,16 +1,16 @@
 /** Two broker groups. Each queue has lost its first message, so a new group may start at its end. */
 
 import { expect, test } from 'vitest';
+import { RemotingClient } from '../../../network/remoting/mod.ts';
 import { topicConfigAndQueueMapping } from '../../../protocol/bodies/mod.ts';
 import type { brokerRequests } from '../../../protocol/mod.ts';
 import { type RequestHeader, responseCodes } from '../../../protocol/mod.ts';
-import { RemotingClient } from '../../../remoting/mod.ts';
 import { type Runtime, sleep } from '../../../runtime/mod.ts';
-import { SimulatedCluster } from '../../../simulation/clusters/simulated-cluster.ts';
-import { BROKER_A, BROKER_B, singleBrokers } from '../../../simulation/clusters/specs.ts';
-import { topicOf } from '../../../simulation/life/group-client.ts';
-import { PopClient } from '../../../simulation/mod.ts';
 import { requestOf, sendHeader } from '../../../test/fakes/broker-world.ts';
+import { SimulatedCluster } from '../../../test/simulation/clusters/simulated-cluster.ts';
+import { BROKER_A, BROKER_B, singleBrokers } from '../../../test/simulation/clusters/specs.ts';
+import { topicOf } from '../../../test/simulation/life/group-client.ts';
+import { PopClient } from '../../../test/simulation/mod.ts';
 
 type Requests = typeof brokerRequests;
 type World = ReturnType<typeof toolsOf>;

@@ -1,7 +1,7 @@
 /** Requests about offsets: the committed offsets of groups, and the ends of queues. */
 
+import type { Handlers } from '../../../network/remoting/mod.ts';
 import { type brokerRequests, Failure, type RequestHeader } from '../../../protocol/mod.ts';
-import type { Handlers } from '../../../remoting/mod.ts';
 import { andThen } from '../../../runtime/mod.ts';
 import type { ConsumeQueue, SearchStore } from '../../../store/mod.ts';
 import type { ConsumerVersions } from '../../clients/consumer-versions.ts';

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { topicConfigAndQueueMapping, topicConfigList } from '../../../protocol/bodies/mod.ts';
-import { topicOf } from '../../../simulation/life/group-client.ts';
 import { Group } from '../../../test/fakes/group-world.ts';
 import { type PopWorld, withPop } from '../../../test/fakes/pop-world.ts';
 import { COMMIT, end, sendHalf, textsIn } from '../../../test/fakes/transaction-requests.ts';
+import { topicOf } from '../../../test/simulation/life/group-client.ts';
 import { newTopic } from '../../tables/topics/topic-config.ts';
 
 const SETTLED_MS = 70_000;

@@ -1,9 +1,9 @@
 /** Subscribers and wildcard groups wait for lite topics in which they have no offset yet. */
 import { expect, test } from 'vitest';
 import { REMOVED_UNREAD_KEY } from '../../../protocol/bodies/mod.ts';
-import { LiteClient } from '../../../simulation/clients/lite-client.ts';
 import { BROKER_AT } from '../../../test/fakes/broker-world.ts';
 import { SmallDisk } from '../../../test/fakes/small-disk.ts';
+import { LiteClient } from '../../../test/simulation/clients/lite-client.ts';
 import { ALL_HOURS } from '../../../test/stores/compacted-world.ts';
 
 function clientOf(it: SmallDisk, group: string): LiteClient {

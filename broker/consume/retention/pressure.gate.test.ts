@@ -4,12 +4,12 @@
  */
 import { expect, test } from 'vitest';
 import { decodeRecords, retryTopic } from '../../../protocol/mod.ts';
-import { topicOf } from '../../../simulation/life/group-client.ts';
 import { pullHeader, sendHeader } from '../../../test/fakes/broker-world.ts';
 import { popClientOf } from '../../../test/fakes/pop-world.ts';
 import { FILE_BYTES, SmallDisk } from '../../../test/fakes/small-disk.ts';
 import { CheckedProducer, COMMIT, PREPARED } from '../../../test/fakes/transaction-requests.ts';
 import { firstSeed, runsOf } from '../../../test/levels/level.ts';
+import { topicOf } from '../../../test/simulation/life/group-client.ts';
 
 const KINDS = ['plain', 'timer', 'sameTime', 'level', 'transaction'] as const;
 type Kind = (typeof KINDS)[number];

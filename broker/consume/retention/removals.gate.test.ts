@@ -1,15 +1,15 @@
 /** Only a master's confirmed decision removes messages, and no clock makes it decide early. */
 import { expect, test } from 'vitest';
 import { brokerRequests } from '../../../protocol/mod.ts';
-import { MASTER, SLAVE } from '../../../simulation/clusters/acting-pair.ts';
-import { STORE } from '../../../simulation/clusters/servers.ts';
-import { Cluster, ONE_CONTROLLER } from '../../../simulation/life/cluster.ts';
-import { DledgerCluster } from '../../../simulation/life/dledger-cluster.ts';
-import { GroupClient, topicOf } from '../../../simulation/life/group-client.ts';
-import type { Host } from '../../../simulation/mod.ts';
-import { seeds } from '../../../simulation/seeds.ts';
 import { QUEUE, withActingPair } from '../../../test/fakes/acting-world.ts';
 import { Group } from '../../../test/fakes/group-world.ts';
+import { MASTER, SLAVE } from '../../../test/simulation/clusters/acting-pair.ts';
+import { STORE } from '../../../test/simulation/clusters/servers.ts';
+import { Cluster, ONE_CONTROLLER } from '../../../test/simulation/life/cluster.ts';
+import { DledgerCluster } from '../../../test/simulation/life/dledger-cluster.ts';
+import { GroupClient, topicOf } from '../../../test/simulation/life/group-client.ts';
+import type { Host } from '../../../test/simulation/mod.ts';
+import { seeds } from '../../../test/simulation/seeds.ts';
 
 const DAY_MS = 86_400_000;
 /** Files can go only after a checkpoint. */

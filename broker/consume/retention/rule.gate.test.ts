@@ -1,10 +1,10 @@
 /** A message that somebody waits for is not removed, unless a person chose that. */
 import { expect, test } from 'vitest';
 import { REMOVED_UNREAD_KEY, removedUnreadTable } from '../../../protocol/bodies/mod.ts';
-import { topicOf } from '../../../simulation/life/group-client.ts';
 import { sendHeader } from '../../../test/fakes/broker-world.ts';
 import { popClientOf } from '../../../test/fakes/pop-world.ts';
 import { SmallDisk } from '../../../test/fakes/small-disk.ts';
+import { topicOf } from '../../../test/simulation/life/group-client.ts';
 
 const HOUR_MS = 3_600_000;
 const EXPIRING = [

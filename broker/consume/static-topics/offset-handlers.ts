@@ -2,8 +2,9 @@
  * Requests about offsets of static topics, answered from the offsets of the parts. Requests about
  * other topics, or for physical queues (`lo=false`), go to the handlers of ordinary topics.
  */
+
+import type { Answer, Handler, Request } from '../../../network/remoting/mod.ts';
 import { type brokerRequests, Failure } from '../../../protocol/mod.ts';
-import type { Answer, Handler, Request } from '../../../remoting/mod.ts';
 import {
   type LogicalQueue,
   newestPart,

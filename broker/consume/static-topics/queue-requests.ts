@@ -2,6 +2,13 @@
  * Sends requests about the parts of a logical queue to the brokers that host them. Local parts go
  * directly to this broker's handlers. `lo=false` marks a request as being about a physical queue.
  */
+
+import {
+  type Handler,
+  type Handlers,
+  NO_ANSWER,
+  type Request,
+} from '../../../network/remoting/mod.ts';
 import {
   brokerRequests,
   Failure,
@@ -9,7 +16,6 @@ import {
   type ResponseHeader,
   responseCodes,
 } from '../../../protocol/mod.ts';
-import { type Handler, type Handlers, NO_ANSWER, type Request } from '../../../remoting/mod.ts';
 import { assert } from '../../../runtime/mod.ts';
 import type { OtherBrokers } from '../../clients/peers/other-brokers.ts';
 import type { BrokerConfig } from '../../config.ts';

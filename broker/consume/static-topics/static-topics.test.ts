@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
+import { RemotingClient } from '../../../network/remoting/mod.ts';
 import {
   type TopicQueueMappingDetail,
   topicConfigAndQueueMapping,
@@ -14,12 +15,11 @@ import {
   PULL_FLAG,
   responseCodes,
 } from '../../../protocol/mod.ts';
-import { RemotingClient } from '../../../remoting/mod.ts';
 import { readText } from '../../../runtime/mod.ts';
-import { SMALL_FILES } from '../../../simulation/clusters/servers.ts';
-import { topicOf } from '../../../simulation/life/group-client.ts';
 import { pullHeader, STORE, sendHeader, withBroker } from '../../../test/fakes/broker-world.ts';
 import { StaticTopic, TOPIC } from '../../../test/fakes/static-topic.ts';
+import { SMALL_FILES } from '../../../test/simulation/clusters/servers.ts';
+import { topicOf } from '../../../test/simulation/life/group-client.ts';
 
 const { NOT_LEADER_FOR_QUEUE, PULL_NOT_FOUND, SUCCESS } = responseCodes;
 

@@ -1,7 +1,8 @@
 /** Handles the requests that a configured master and its slaves exchange when the master comes back. */
+
+import type { Handlers } from '../../../network/remoting/mod.ts';
 import { slaveProgress } from '../../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure } from '../../../protocol/mod.ts';
-import type { Handlers } from '../../../remoting/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
 import type { ConfiguredPort } from '../../replication/configured-roles.ts';
 import { requireOwnGroup } from '../../replication/replication-handlers.ts';

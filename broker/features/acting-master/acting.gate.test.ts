@@ -1,19 +1,19 @@
 import { expect, test } from 'vitest';
 import { lockAnswer, topicRouteData } from '../../../protocol/bodies/mod.ts';
 import { nameServerRequests, PERMISSION, responseCodes } from '../../../protocol/mod.ts';
+import { ADMIN, SERVERS } from '../../../test/cluster/spec.ts';
+import type { ActingWorld } from '../../../test/fakes/acting-world.ts';
+import { QUEUE, withActingPair } from '../../../test/fakes/acting-world.ts';
+import { replace } from '../../../test/planted-defects.ts';
 import {
   ACTING,
   AUTO_SYNC,
   MASTER,
   OTHER,
   SLAVE,
-} from '../../../simulation/clusters/acting-pair.ts';
-import { controllerProgram } from '../../../simulation/clusters/servers.ts';
-import { NAME_SERVER, singleBroker } from '../../../simulation/clusters/specs.ts';
-import { ADMIN, SERVERS } from '../../../test/cluster/spec.ts';
-import type { ActingWorld } from '../../../test/fakes/acting-world.ts';
-import { QUEUE, withActingPair } from '../../../test/fakes/acting-world.ts';
-import { replace } from '../../../test/planted-defects.ts';
+} from '../../../test/simulation/clusters/acting-pair.ts';
+import { controllerProgram } from '../../../test/simulation/clusters/servers.ts';
+import { NAME_SERVER, singleBroker } from '../../../test/simulation/clusters/specs.ts';
 import { SlaveCommits } from './slave-commits.ts';
 
 const acting = { both: ACTING };

@@ -4,6 +4,12 @@
  * has stored a message but has not flushed or replicated it, the message is not sent again. But it does
  * not count as escaped, so this group's own master will also deliver it after coming back.
  */
+
+import {
+  RemoteRefusal,
+  type RemotingClient,
+  STORED_UNSAFELY,
+} from '../../../network/remoting/mod.ts';
 import type { TopicRouteData } from '../../../protocol/bodies/mod.ts';
 import {
   brokerRequests,
@@ -13,7 +19,6 @@ import {
   PERMISSION,
   responseCodes,
 } from '../../../protocol/mod.ts';
-import { RemoteRefusal, type RemotingClient, STORED_UNSAFELY } from '../../../remoting/mod.ts';
 import {
   type Clock,
   type InternalErrors,

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { ACTING, MASTER, OTHER } from '../../../simulation/clusters/acting-pair.ts';
 import type { ActingWorld } from '../../../test/fakes/acting-world.ts';
 import { withActingPair } from '../../../test/fakes/acting-world.ts';
+import { ACTING, MASTER, OTHER } from '../../../test/simulation/clusters/acting-pair.ts';
 
 /** The master takes sends before it knows what has escaped, and checks nothing until then. */
 const settings = { both: ACTING, master: ['skipPreOnline=true', 'transactionCheckInterval=20000'] };

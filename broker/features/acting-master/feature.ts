@@ -1,6 +1,7 @@
 /** A slave that acts as master while its master is away. Only groups with configured roles have it. */
+
+import type { RemotingClient } from '../../../network/remoting/mod.ts';
 import { Failure } from '../../../protocol/mod.ts';
-import type { RemotingClient } from '../../../remoting/mod.ts';
 import { formatAddress, type Runtime } from '../../../runtime/mod.ts';
 import { type BrokerConfig, hasElections } from '../../config.ts';
 import { openPop } from '../../consume/pop/feature.ts';

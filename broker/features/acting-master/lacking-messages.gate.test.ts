@@ -1,10 +1,10 @@
 /** A slave may lack messages that its master has. They are not skipped. */
 import { expect, test } from 'vitest';
 import { decodeRecords, responseCodes } from '../../../protocol/mod.ts';
-import { ACTING, MASTER, OTHER, SLAVE } from '../../../simulation/clusters/acting-pair.ts';
-import { STORE } from '../../../simulation/clusters/servers.ts';
 import type { ActingWorld } from '../../../test/fakes/acting-world.ts';
 import { QUEUE, withActingPair } from '../../../test/fakes/acting-world.ts';
+import { ACTING, MASTER, OTHER, SLAVE } from '../../../test/simulation/clusters/acting-pair.ts';
+import { STORE } from '../../../test/simulation/clusters/servers.ts';
 
 const READING = [...ACTING, 'slaveReadEnable=true'];
 

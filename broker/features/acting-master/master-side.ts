@@ -4,6 +4,8 @@
  * does this before it joins the routes ("pre-online"), and refuses sends while too few slaves are in
  * sync.
  */
+
+import { RemoteRefusal, type RemotingClient } from '../../../network/remoting/mod.ts';
 import type { SlaveCommit, SlaveProgress } from '../../../protocol/bodies/mod.ts';
 import {
   brokerRequests,
@@ -12,7 +14,6 @@ import {
   type RequestHeader,
   responseCodes,
 } from '../../../protocol/mod.ts';
-import { RemoteRefusal, type RemotingClient } from '../../../remoting/mod.ts';
 import { type Clock, type Log, NetworkError, type Timer } from '../../../runtime/mod.ts';
 import type { LostOffsets } from '../../clients/lost-offsets/lost-offsets.ts';
 import type { BrokerConfig } from '../../config.ts';

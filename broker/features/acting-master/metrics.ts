@@ -1,5 +1,5 @@
 /** The metrics of a slave that acts as master. */
-import { gauge } from '../../../metrics/mod.ts';
+import { gauge } from '../../../runtime/metrics/mod.ts';
 
 const replicated = ['broker_group'] as const;
 

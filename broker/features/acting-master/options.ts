@@ -1,5 +1,5 @@
 /** Options of a slave that acts for its configured master. */
-import { flag, integer } from '../../../config/mod.ts';
+import { flag, integer } from '../../../runtime/config/mod.ts';
 
 const milliseconds = { min: 1, max: 2 ** 31 - 1 };
 

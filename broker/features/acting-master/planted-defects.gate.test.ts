@@ -1,7 +1,7 @@
 /** The simulation of acting masters finds defects that are put into the broker. */
 import { expect, test } from 'vitest';
-import { live } from '../../../simulation/life/acting-master.ts';
 import { replace } from '../../../test/planted-defects.ts';
+import { live } from '../../../test/simulation/life/acting-master.ts';
 import { TakenEscapes } from '../../storing/escapes.ts';
 import { SlaveCommits } from './slave-commits.ts';
 

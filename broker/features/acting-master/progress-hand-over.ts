@@ -1,7 +1,8 @@
 /** Gives a slave's progress to the master that it follows. */
+
+import { RemoteRefusal, type RemotingClient } from '../../../network/remoting/mod.ts';
 import { type SlaveProgress, slaveProgress } from '../../../protocol/bodies/mod.ts';
 import { brokerRequests, halvesOf, responseCodes } from '../../../protocol/mod.ts';
-import { RemoteRefusal, type RemotingClient } from '../../../remoting/mod.ts';
 import { NetworkError } from '../../../runtime/mod.ts';
 import type { FollowedMaster } from '../../replication/configured-roles.ts';
 

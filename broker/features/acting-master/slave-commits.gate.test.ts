@@ -1,12 +1,12 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { replaceFile } from '../../../runtime/mod.ts';
-import { MASTER, SLAVE } from '../../../simulation/clusters/acting-pair.ts';
-import { STORE } from '../../../simulation/clusters/servers.ts';
 import type { ActingWorld } from '../../../test/fakes/acting-world.ts';
 import { QUEUE, withActingPair } from '../../../test/fakes/acting-world.ts';
 import { runsOf } from '../../../test/levels/level.ts';
 import { replace } from '../../../test/planted-defects.ts';
+import { MASTER, SLAVE } from '../../../test/simulation/clusters/acting-pair.ts';
+import { STORE } from '../../../test/simulation/clusters/servers.ts';
 import { Replicas } from '../../replication/replicas.ts';
 import { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';
 import { SlaveCommits } from './slave-commits.ts';

@@ -6,9 +6,10 @@
  * The progress is saved twice a second. It refers to offsets in the log. So when the log is truncated,
  * the progress is shortened too, and saved at once.
  */
+
+import type { RemotingClient } from '../../../network/remoting/mod.ts';
 import { type SlaveProgress, slaveProgress } from '../../../protocol/bodies/mod.ts';
 import { SCHEDULE_TOPIC } from '../../../protocol/mod.ts';
-import type { RemotingClient } from '../../../remoting/mod.ts';
 import type { Runtime, Timer } from '../../../runtime/mod.ts';
 import { type QueueStore, StoreError } from '../../../store/mod.ts';
 import type { OtherBrokers } from '../../clients/peers/other-brokers.ts';

@@ -2,9 +2,14 @@
  * `lockInStrictMode`: a consumer gets a queue only if a majority of the group's brokers have locked it
  * for that consumer. So a slave that acts as master does not give the queue to a second consumer.
  */
+
+import {
+  type Handlers,
+  RemoteRefusal,
+  type RemotingClient,
+} from '../../../network/remoting/mod.ts';
 import { lockAnswer, lockRequest, type MessageQueue } from '../../../protocol/bodies/mod.ts';
 import { brokerRequests } from '../../../protocol/mod.ts';
-import { type Handlers, RemoteRefusal, type RemotingClient } from '../../../remoting/mod.ts';
 import { NetworkError } from '../../../runtime/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
 import type { BrokerRole } from '../../storing/role.ts';

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { topicRouteData } from '../../../protocol/bodies/mod.ts';
 import { nameServerRequests, PERMISSION } from '../../../protocol/mod.ts';
-import { ACTING } from '../../../simulation/clusters/acting-pair.ts';
-import { NAME_SERVER } from '../../../simulation/clusters/specs.ts';
 import { QUEUE, withActingPair } from '../../../test/fakes/acting-world.ts';
+import { ACTING } from '../../../test/simulation/clusters/acting-pair.ts';
+import { NAME_SERVER } from '../../../test/simulation/clusters/specs.ts';
 
 test('a master that waits for its slave does not keep the route to its former process', () =>
   withActingPair({ both: ACTING, master: ['brokerRole=SYNC_MASTER'] }, async (world) => {

@@ -1,5 +1,5 @@
 /** Tracks which encryption keys the backups need, and whether the key file still has those keys. */
-import { type Bucket, BucketError } from '../../../bucket/mod.ts';
+import { type Bucket, BucketError } from '../../../network/bucket/mod.ts';
 import type { AppendStore } from '../../../store/mod.ts';
 import { NO_KEY } from '../../security/keys/key.ts';
 import type { KeyFile } from '../../security/keys/key-file.ts';

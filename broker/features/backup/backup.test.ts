@@ -2,8 +2,6 @@
 import { expect, test } from 'vitest';
 import { decodeRecords, responseCodes } from '../../../protocol/mod.ts';
 import { type Disk, type Runtime, sleep } from '../../../runtime/mod.ts';
-import { LiteClient, Simulation } from '../../../simulation/mod.ts';
-import { seeds } from '../../../simulation/seeds.ts';
 import {
   BROKER_AT,
   type BrokerWorld,
@@ -12,6 +10,8 @@ import {
   sendHeader,
   withBroker,
 } from '../../../test/fakes/broker-world.ts';
+import { LiteClient, Simulation } from '../../../test/simulation/mod.ts';
+import { seeds } from '../../../test/simulation/seeds.ts';
 import {
   COMPACTING,
   put,

@@ -1,8 +1,8 @@
 /** Brokers take backups in a bucket; see `restoring.gate.test.ts` for what comes back from there. */
 import { expect, test } from 'vitest';
-import type { Host } from '../../../simulation/mod.ts';
 import { metricsPageOf } from '../../../test/fakes/metrics-page.ts';
 import { BACKED_UP, BackupWorld } from '../../../test/s3/backup-world.ts';
+import type { Host } from '../../../test/simulation/mod.ts';
 import { windowsOf } from './coverage.ts';
 
 const DAY_MS = 86_400_000;

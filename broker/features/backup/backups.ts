@@ -1,5 +1,5 @@
 /** Connects the backups in a bucket with the store, the journal and the group. */
-import { type Bucket, BucketError, type BucketSettings } from '../../../bucket/mod.ts';
+import { type Bucket, BucketError, type BucketSettings } from '../../../network/bucket/mod.ts';
 import type { Runtime } from '../../../runtime/mod.ts';
 import type { ReplicaStore } from '../../../store/mod.ts';
 import type { BrokerConfig } from '../../config.ts';

@@ -16,7 +16,7 @@
  * manifest, one `-KEY` follows for each other key that the passwords in the backup need.
  */
 import { createHash, type Hash } from 'node:crypto';
-import type { Bucket } from '../../../bucket/mod.ts';
+import type { Bucket } from '../../../network/bucket/mod.ts';
 import { backupManifest } from '../../../protocol/bodies/mod.ts';
 import { Failure } from '../../../protocol/mod.ts';
 import { type CompactedOffer, StoreError } from '../../../store/mod.ts';

@@ -8,7 +8,7 @@
  * other backup uploads them all again. Encrypted objects are named as `catalog.ts` describes.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { Bucket } from '../../../bucket/mod.ts';
+import type { Bucket } from '../../../network/bucket/mod.ts';
 import { decodeRecords } from '../../../protocol/mod.ts';
 import {
   type CompactedOffer,

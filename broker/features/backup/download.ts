@@ -3,7 +3,7 @@
  * within a log, so the download stops at the first newer record. Each part is verified before writing.
  * Parts that an interrupted download has left in the files are not read again.
  */
-import type { Bucket } from '../../../bucket/mod.ts';
+import type { Bucket } from '../../../network/bucket/mod.ts';
 import { viewOf } from '../../../protocol/mod.ts';
 import { endOfTurn, type Runtime } from '../../../runtime/mod.ts';
 import { ScannedRecord } from '../../../store/mod.ts';

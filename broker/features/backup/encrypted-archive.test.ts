@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import { expect, test } from 'vitest';
 import { readText, replaceFile } from '../../../runtime/mod.ts';
-import { Simulation } from '../../../simulation/mod.ts';
+import { Simulation } from '../../../test/simulation/mod.ts';
 import { idOf, keyLine } from '../../../test/stores/keys.ts';
 import type { Key } from '../../security/keys/key.ts';
 import { KeyFile } from '../../security/keys/key-file.ts';

@@ -1,8 +1,8 @@
 /** Backups with keys, and in a bucket that lets brokers neither remove nor replace objects. */
 import { expect, test } from 'vitest';
-import { STORE } from '../../../simulation/clusters/servers.ts';
-import { topicOf } from '../../../simulation/life/group-client.ts';
 import { BACKED_UP, BackupWorld } from '../../../test/s3/backup-world.ts';
+import { STORE } from '../../../test/simulation/clusters/servers.ts';
+import { topicOf } from '../../../test/simulation/life/group-client.ts';
 import { ENCRYPTING, idOf, KEY_PATH, keyLine } from '../../../test/stores/keys.ts';
 import { keyIdOfObject } from './catalog.ts';
 import { windowsOf } from './coverage.ts';

@@ -2,7 +2,7 @@
  * A bucket that encrypts each object with the key given in the object's name (`catalog.ts`). Callers
  * see plain bytes and their sizes. An object that was renamed or moved cannot be decrypted.
  */
-import { type Bucket, BucketError } from '../../../bucket/mod.ts';
+import { type Bucket, BucketError } from '../../../network/bucket/mod.ts';
 import { type Clock, endOfTurn, type Runtime } from '../../../runtime/mod.ts';
 import { ADDED_BYTES, NO_KEY, type Steps } from '../../security/keys/key.ts';
 import type { KeyFile } from '../../security/keys/key-file.ts';

@@ -1,5 +1,5 @@
 /** Backups to a bucket, and the restore from one before the store is opened. */
-import { openBucket } from '../../../bucket/mod.ts';
+import { openBucket } from '../../../network/bucket/mod.ts';
 import type { Runtime } from '../../../runtime/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
 import type { Sharing, StartOptions } from '../../kernel/hooks.ts';

@@ -1,8 +1,8 @@
 /** Brokers with a bucket that has versions, but no lifecycle rule. */
 import { expect, test } from 'vitest';
-import type { Host } from '../../../simulation/mod.ts';
 import { BACKED_UP } from '../../../test/s3/backup-world.ts';
 import { TierWorld } from '../../../test/s3/tier-world.ts';
+import type { Host } from '../../../test/simulation/mod.ts';
 
 const DAY_HOURS = 24;
 

@@ -5,7 +5,7 @@
  * been hidden for a week, and if the broker's own retention no longer needs it. If the bucket's owner has
  * a lifecycle rule for these versions, or may have one, nothing goes.
  */
-import { BucketError, type HiddenObject, type Versions } from '../../../bucket/mod.ts';
+import { BucketError, type HiddenObject, type Versions } from '../../../network/bucket/mod.ts';
 import type { Runtime } from '../../../runtime/mod.ts';
 
 const HOUR_MS = 3_600_000;

@@ -1,5 +1,5 @@
 /** The metrics of backups. */
-import { counter, gauge } from '../../../metrics/mod.ts';
+import { counter, gauge } from '../../../runtime/metrics/mod.ts';
 
 export const backupMetrics = {
   gantry_backup_age_seconds: gauge('Age of the last good backup of the group, if it has one.'),

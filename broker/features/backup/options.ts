@@ -4,7 +4,7 @@
  * The values of the restore options are checked only when the restore begins. If this file refused a
  * value, the Kubernetes operator would omit it, and the broker would restore the wrong data.
  */
-import { flag, integer, type Option, text } from '../../../config/mod.ts';
+import { flag, integer, type Option, text } from '../../../runtime/config/mod.ts';
 import { isSchedule, parseTime } from '../../storing/times.ts';
 
 const TIME = 'a time such as 2030-01-31T12:00:00Z';

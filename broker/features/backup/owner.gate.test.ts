@@ -1,8 +1,8 @@
 /** Clusters that share a folder by mistake never remove each other's backups. */
 import { expect, test } from 'vitest';
-import { topicOf } from '../../../simulation/life/group-client.ts';
-import type { Host } from '../../../simulation/mod.ts';
 import { BACKED_UP, BackupWorld } from '../../../test/s3/backup-world.ts';
+import { topicOf } from '../../../test/simulation/life/group-client.ts';
+import type { Host } from '../../../test/simulation/mod.ts';
 import { ENCRYPTING, KEY_PATH, keyLine } from '../../../test/stores/keys.ts';
 
 const DAY_MS = 86_400_000;

@@ -10,7 +10,7 @@
  * while a second log has lately been in the folder, or while the store may be a copy (`store-place.ts`)
  * with another retention than its original.
  */
-import { type Bucket, BucketError } from '../../../bucket/mod.ts';
+import { type Bucket, BucketError } from '../../../network/bucket/mod.ts';
 import { formatAddress, type Runtime } from '../../../runtime/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
 import { type Backup, findManifest } from './catalog.ts';

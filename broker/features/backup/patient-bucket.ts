@@ -3,7 +3,7 @@
  * they need a person: a refusal by the store itself, and a failure before the first answer, which
  * usually comes from wrong settings.
  */
-import { type Bucket, BucketError, type ListedObject } from '../../../bucket/mod.ts';
+import { type Bucket, BucketError, type ListedObject } from '../../../network/bucket/mod.ts';
 import { backOffMs, type Runtime, sleep } from '../../../runtime/mod.ts';
 
 const PAUSES = { firstMs: 1000, maxMs: 30_000 };

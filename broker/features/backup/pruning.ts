@@ -2,7 +2,7 @@
  * Removes backups. It never reads an object, so it needs no encryption key. Manifests are removed
  * first, so that an interruption leaves no manifest without its parts.
  */
-import type { Bucket, HiddenObject } from '../../../bucket/mod.ts';
+import type { Bucket, HiddenObject } from '../../../network/bucket/mod.ts';
 import { StoreError } from '../../../store/mod.ts';
 import {
   type Backup,

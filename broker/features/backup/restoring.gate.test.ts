@@ -1,14 +1,14 @@
 /** New brokers begin with the backups in a bucket. */
 import { describe, expect, test } from 'vitest';
-import { BucketError } from '../../../bucket/mod.ts';
+import { BucketError } from '../../../network/bucket/mod.ts';
+import { RemotingClient } from '../../../network/remoting/mod.ts';
 import { decodeRecords, findRestoreRoom, responseCodes } from '../../../protocol/mod.ts';
-import { RemotingClient } from '../../../remoting/mod.ts';
-import { STORE } from '../../../simulation/clusters/servers.ts';
-import { LOG_FILE_BYTES } from '../../../simulation/life/cluster.ts';
-import { type Host, LiteClient } from '../../../simulation/mod.ts';
-import { seeds } from '../../../simulation/seeds.ts';
 import { brokerConfig } from '../../../test/fakes/broker-world.ts';
 import { BACKED_UP, BackupWorld } from '../../../test/s3/backup-world.ts';
+import { STORE } from '../../../test/simulation/clusters/servers.ts';
+import { LOG_FILE_BYTES } from '../../../test/simulation/life/cluster.ts';
+import { type Host, LiteClient } from '../../../test/simulation/mod.ts';
+import { seeds } from '../../../test/simulation/seeds.ts';
 import { keyLine } from '../../../test/stores/keys.ts';
 import { offsetName } from './catalog.ts';
 import { restoreFromBucket } from './restoring.ts';

@@ -7,7 +7,7 @@
  * incomplete restore. After a crash or a failure of the bucket, the next restore reuses the log files.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { type Bucket, BucketError } from '../../../bucket/mod.ts';
+import { type Bucket, BucketError } from '../../../network/bucket/mod.ts';
 import { describeRestoreRoom, parseIp } from '../../../protocol/mod.ts';
 import { DiskError, makeDurableFolder, type Runtime } from '../../../runtime/mod.ts';
 import { MessageStore, StoreError } from '../../../store/mod.ts';

@@ -4,9 +4,9 @@
  * takes the backup, and the others watch the bucket. If two brokers take a backup at the same time,
  * only the backup that finishes first is kept.
  */
-import { type Bucket, BucketError } from '../../../bucket/mod.ts';
+import { type Bucket, BucketError } from '../../../network/bucket/mod.ts';
+import { RemoteRefusal } from '../../../network/remoting/mod.ts';
 import { Failure } from '../../../protocol/mod.ts';
-import { RemoteRefusal } from '../../../remoting/mod.ts';
 import { type Clock, DiskError, type Log, NetworkError, type Timer } from '../../../runtime/mod.ts';
 import { StoreError } from '../../../store/mod.ts';
 import type { BrokerConfig } from '../../config.ts';

@@ -1,11 +1,11 @@
 /** Backups and restores of a cluster that has users, and no key but that of its passwords. */
 import { scryptSync } from 'node:crypto';
 import { expect, test } from 'vitest';
+import { type Outgoing, RemotingClient, signing } from '../../../network/remoting/mod.ts';
 import { brokerRequests, type Credentials, responseCodes } from '../../../protocol/mod.ts';
-import { type Outgoing, RemotingClient, signing } from '../../../remoting/mod.ts';
-import { STORE } from '../../../simulation/clusters/servers.ts';
-import type { Host } from '../../../simulation/mod.ts';
 import { BACKED_UP, BackupWorld } from '../../../test/s3/backup-world.ts';
+import { STORE } from '../../../test/simulation/clusters/servers.ts';
+import type { Host } from '../../../test/simulation/mod.ts';
 import { ENCRYPTING, filesWith, idOf, KEY_PATH, keyLine } from '../../../test/stores/keys.ts';
 import { Key } from '../../security/keys/key.ts';
 import { keyIdsOfStore } from './back-up.ts';

@@ -5,7 +5,7 @@
  * group can continue another broker's backups, and can reuse the parts of an interrupted backup. All
  * parts of a backup have one encryption key, so the first backup with a new key copies the whole log.
  */
-import type { Bucket } from '../../../bucket/mod.ts';
+import type { Bucket } from '../../../network/bucket/mod.ts';
 import { type Key, NO_KEY } from '../../security/keys/key.ts';
 import {
   type Backup,

@@ -7,6 +7,8 @@
  * messages after a timeout. A new master starts this timeout again. While no version asks for messages,
  * the broker itself or the path to it may be down. So such a pause uses only a part of the timeout.
  */
+
+import type { ServerConnection } from '../../../network/remoting/mod.ts';
 import {
   type CanaryRule,
   CONSUMER_VERSIONS,
@@ -16,7 +18,6 @@ import {
   versionOfClient,
 } from '../../../protocol/bodies/mod.ts';
 import { type Evaluate, Failure, readExpression } from '../../../protocol/mod.ts';
-import type { ServerConnection } from '../../../remoting/mod.ts';
 import type { Clock } from '../../../runtime/mod.ts';
 import type { ConsumerGroup, Consumers, Member } from '../../clients/consumers.ts';
 import type { SubscriptionGroups } from '../../tables/groups/subscription-groups.ts';

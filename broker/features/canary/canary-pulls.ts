@@ -11,9 +11,9 @@
  * that state only causes duplicates.
  */
 
+import type { ServerConnection } from '../../../network/remoting/mod.ts';
 import type { ConsumerVersion } from '../../../protocol/bodies/mod.ts';
 import { brokerRequests, Failure, responseCodes } from '../../../protocol/mod.ts';
-import type { ServerConnection } from '../../../remoting/mod.ts';
 import type { Clock } from '../../../runtime/mod.ts';
 import type { ConsumeQueue, DeliveryStore, LogStore } from '../../../store/mod.ts';
 import type { AskedPull, DividedPull, Move, Sender } from '../../clients/consumer-versions.ts';

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { RemotingClient } from '../../../network/remoting/mod.ts';
 import { canaryState, consumerIdList, lockAnswer } from '../../../protocol/bodies/mod.ts';
 import {
   brokerRequests,
@@ -8,10 +9,7 @@ import {
   type RequestHeader,
   responseCodes,
 } from '../../../protocol/mod.ts';
-import { RemotingClient } from '../../../remoting/mod.ts';
 import { type Clock, sleep } from '../../../runtime/mod.ts';
-import { PopClient } from '../../../simulation/clients/pop-client.ts';
-import { topicOf } from '../../../simulation/life/group-client.ts';
 import {
   BROKER_AT,
   type BrokerWorld,
@@ -19,6 +17,8 @@ import {
   sendHeader,
   withBroker,
 } from '../../../test/fakes/broker-world.ts';
+import { PopClient } from '../../../test/simulation/clients/pop-client.ts';
+import { topicOf } from '../../../test/simulation/life/group-client.ts';
 
 type Requests = typeof brokerRequests;
 

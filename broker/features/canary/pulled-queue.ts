@@ -10,8 +10,8 @@
  * consumer has not received from this broker.
  */
 
+import type { ServerConnection } from '../../../network/remoting/mod.ts';
 import { CONSUMER_VERSIONS, type ConsumerVersion } from '../../../protocol/bodies/mod.ts';
-import type { ServerConnection } from '../../../remoting/mod.ts';
 import { BoundedMap } from '../../../runtime/mod.ts';
 import type { ConsumeQueue } from '../../../store/mod.ts';
 import type { ConsumerOffsets, VersionOffsets } from '../../tables/offsets/consumer-offsets.ts';

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { SimulatedCluster } from '../../../simulation/clusters/simulated-cluster.ts';
-import { singleBroker } from '../../../simulation/clusters/specs.ts';
-import { GroupClient } from '../../../simulation/life/group-client.ts';
-import { CanaryModel } from '../../../simulation/life/models/canary-model.ts';
-import { seeds } from '../../../simulation/seeds.ts';
+import { SimulatedCluster } from '../../../test/simulation/clusters/simulated-cluster.ts';
+import { singleBroker } from '../../../test/simulation/clusters/specs.ts';
+import { GroupClient } from '../../../test/simulation/life/group-client.ts';
+import { CanaryModel } from '../../../test/simulation/life/models/canary-model.ts';
+import { seeds } from '../../../test/simulation/seeds.ts';
 
 const SEEDS = seeds({ quick: 1, gate: 6, search: 300 });
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { decodeRecords, PULL_FLAG } from '../../../protocol/mod.ts';
-import { ACTING, MASTER, SLAVE } from '../../../simulation/clusters/acting-pair.ts';
 import type { ActingWorld } from '../../../test/fakes/acting-world.ts';
 import { QUEUE, withActingPair } from '../../../test/fakes/acting-world.ts';
+import { ACTING, MASTER, SLAVE } from '../../../test/simulation/clusters/acting-pair.ts';
 
 const RULE = { 'canary.messages': "version = 'v2'", 'canary.consumers': 'canary' };
 const NO_RULE = { '-canary.messages': '', '-canary.consumers': '' };

@@ -1,12 +1,12 @@
 /** Tells tools about the canary of a group: its members, and how far each version is in each queue. */
 
+import type { Handlers } from '../../../network/remoting/mod.ts';
 import {
   type CanaryTopicState,
   type ConsumerVersion,
   canaryState,
 } from '../../../protocol/bodies/mod.ts';
 import { type brokerRequests, isRetryTopic, retryTopic } from '../../../protocol/mod.ts';
-import type { Handlers } from '../../../remoting/mod.ts';
 import type { PopPosition } from '../../clients/consumer-versions.ts';
 import type { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';
 import type { Topic } from '../../tables/topics/topic.ts';

@@ -6,7 +6,6 @@ import {
   parseProperties,
 } from '../../../protocol/mod.ts';
 import { sleep } from '../../../runtime/mod.ts';
-import { topicOf } from '../../../simulation/life/group-client.ts';
 import {
   type BrokerWorld,
   pullHeader,
@@ -14,6 +13,7 @@ import {
   withBroker,
 } from '../../../test/fakes/broker-world.ts';
 import { Group } from '../../../test/fakes/group-world.ts';
+import { topicOf } from '../../../test/simulation/life/group-client.ts';
 import type { Broker } from '../../mod.ts';
 
 type World = BrokerWorld & ReturnType<typeof toolsOf>;

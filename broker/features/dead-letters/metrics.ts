@@ -1,5 +1,5 @@
 /** The metrics of kept dead letters. */
-import { gauge } from '../../../metrics/mod.ts';
+import { gauge } from '../../../runtime/metrics/mod.ts';
 
 export const deadLetterMetrics = {
   gantry_dead_letters_waiting: gauge(

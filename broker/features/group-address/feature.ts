@@ -1,5 +1,5 @@
 /** Gives clients one address that always leads to the current master of the group. */
-import { connectionsMaxOf, plainOf, type RemotingServer } from '../../../remoting/mod.ts';
+import { connectionsMaxOf, plainOf, type RemotingServer } from '../../../network/remoting/mod.ts';
 import { parseAddress } from '../../../runtime/mod.ts';
 import type { Feature } from '../../kernel/hooks.ts';
 import type { Kernel } from '../../kernel/kernel.ts';

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
-import { brokerRequests } from '../../../protocol/mod.ts';
 import {
   type Dispatcher,
   dispatcher,
   RemotingClient,
   RemotingServer,
-} from '../../../remoting/mod.ts';
+} from '../../../network/remoting/mod.ts';
+import { brokerRequests } from '../../../protocol/mod.ts';
 import { type Runtime, sleep } from '../../../runtime/mod.ts';
-import { simulated } from '../../../simulation/mod.ts';
+import { simulated } from '../../../test/simulation/mod.ts';
 import { holdGroupAddress } from './group-port.ts';
 
 const address = { host: '127.0.0.1', port: 7000 };

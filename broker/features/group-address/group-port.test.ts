@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { dispatcher, RemotingClient, RemotingServer } from '../../../network/remoting/mod.ts';
 import { brokerRequests } from '../../../protocol/mod.ts';
-import { dispatcher, RemotingClient, RemotingServer } from '../../../remoting/mod.ts';
 import { type Address, formatAddress } from '../../../runtime/mod.ts';
 import { nodeRuntime } from '../../../runtime/node/mod.ts';
 import { GroupPort } from './group-port.ts';

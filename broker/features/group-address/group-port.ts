@@ -8,7 +8,11 @@
  * The master learns the address of a relayed client from a PROXY header. After an election the
  * connections to the former master are closed, so that clients reconnect to the new master.
  */
-import type { ListenerOptions, NoteRefusal, RemotingServer } from '../../../remoting/mod.ts';
+import type {
+  ListenerOptions,
+  NoteRefusal,
+  RemotingServer,
+} from '../../../network/remoting/mod.ts';
 import {
   type Address,
   type Connection,

@@ -1,6 +1,7 @@
 /** Clients behind a load balancer move to the master, on simulated hosts. */
 
 import { expect, test } from 'vitest';
+import { type Outgoing, RemotingClient } from '../../../network/remoting/mod.ts';
 import { consumerConnection, heartbeatData } from '../../../protocol/bodies/mod.ts';
 import {
   brokerRequests,
@@ -10,14 +11,13 @@ import {
   PULL_FLAG,
   responseCodes,
 } from '../../../protocol/mod.ts';
-import { type Outgoing, RemotingClient } from '../../../remoting/mod.ts';
 import { type Runtime, sleep } from '../../../runtime/mod.ts';
-import { requestOf } from '../../../simulation/life/group-client.ts';
-import type { Host } from '../../../simulation/mod.ts';
 import { ADMIN } from '../../../test/cluster/spec.ts';
 import { pullHeader, sendHeader } from '../../../test/fakes/broker-world.ts';
 import { ENFORCED_TLS, withClosedCluster } from '../../../test/fakes/closed-cluster.ts';
 import { Group } from '../../../test/fakes/group-world.ts';
+import { requestOf } from '../../../test/simulation/life/group-client.ts';
+import type { Host } from '../../../test/simulation/mod.ts';
 
 const { HEART_BEAT, SEND_MESSAGE, UNREGISTER_CLIENT } = brokerRequests;
 const BALANCER = 'balancer:10913';

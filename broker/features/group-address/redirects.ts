@@ -7,8 +7,9 @@
  * other request. The old connection stays open for pending answers, until it expires for lack of
  * heartbeats (ADR 57).
  */
+
+import type { Handlers, Request, ServerConnection } from '../../../network/remoting/mod.ts';
 import { type brokerRequests, Failure, followsGoAway, JAVA } from '../../../protocol/mod.ts';
-import type { Handlers, Request, ServerConnection } from '../../../remoting/mod.ts';
 import { BoundedMap, type Clock, sleep } from '../../../runtime/mod.ts';
 import { isRelayed } from '../../clients/client-paths.ts';
 import type { Consumers } from '../../clients/consumers.ts';

@@ -3,13 +3,13 @@
 import { expect, test } from 'vitest';
 import { brokerRequests, type Credentials, roleCredentials } from '../../../protocol/mod.ts';
 import { replaceFile } from '../../../runtime/mod.ts';
-import { STORE } from '../../../simulation/clusters/servers.ts';
-import { singleBroker } from '../../../simulation/clusters/specs.ts';
-import type { Host } from '../../../simulation/mod.ts';
 import { ADMIN, SERVERS } from '../../../test/cluster/spec.ts';
 import type { ClosedCluster } from '../../../test/fakes/closed-cluster.ts';
 import { withClosedCluster } from '../../../test/fakes/closed-cluster.ts';
 import { metricsPageOf } from '../../../test/fakes/metrics-page.ts';
+import { STORE } from '../../../test/simulation/clusters/servers.ts';
+import { singleBroker } from '../../../test/simulation/clusters/specs.ts';
+import type { Host } from '../../../test/simulation/mod.ts';
 import { ENCRYPTING, filesWith, idOf, KEY_PATH, keyLine } from '../../../test/stores/keys.ts';
 
 const [ONE, TWO] = [keyLine(1), keyLine(2)];

@@ -1,5 +1,5 @@
 /** The metrics of encryption keys. */
-import { gauge } from '../../../metrics/mod.ts';
+import { gauge } from '../../../runtime/metrics/mod.ts';
 
 export const keyMetrics = {
   gantry_encryption_key_position: gauge(

@@ -3,6 +3,13 @@
  * goes to the ordinary POP handler. As in POP, a request with an expired receipt handle succeeds and
  * changes nothing.
  */
+
+import {
+  type Handlers,
+  NO_ANSWER,
+  type Request,
+  type ServerConnection,
+} from '../../../network/remoting/mod.ts';
 import { groupAttribute, type OrderInfo } from '../../../protocol/bodies/mod.ts';
 import {
   type brokerRequests,
@@ -14,12 +21,6 @@ import {
   parsePopHandle,
   responseCodes,
 } from '../../../protocol/mod.ts';
-import {
-  type Handlers,
-  NO_ANSWER,
-  type Request,
-  type ServerConnection,
-} from '../../../remoting/mod.ts';
 import type { LightQueue } from '../../../store/mod.ts';
 import { POP_MESSAGES_MAX } from '../../consume/pop/message-bits.ts';
 import {

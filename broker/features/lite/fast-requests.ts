@@ -2,6 +2,14 @@
  * The fast paths of lite pops and acknowledgements. They read the header in place and answer without
  * promises. `consumer-handlers.ts` does the work itself, and also takes all unusual headers.
  */
+
+import {
+  answer,
+  type FastHandler,
+  OPEN_REQUESTS_MAX,
+  type Outgoing,
+  type ServerConnection,
+} from '../../../network/remoting/mod.ts';
 import {
   ACCESS_FIELDS,
   brokerRequests,
@@ -11,13 +19,6 @@ import {
   responseCodes,
   type Serialization,
 } from '../../../protocol/mod.ts';
-import {
-  answer,
-  type FastHandler,
-  OPEN_REQUESTS_MAX,
-  type Outgoing,
-  type ServerConnection,
-} from '../../../remoting/mod.ts';
 import type { Safety, SafetyWaiter } from '../../storing/journal/log-tables.ts';
 import { acknowledge, isLite, responseOf, startPop } from './consumer-handlers.ts';
 import type { LiteConsumers } from './lite-consumers.ts';

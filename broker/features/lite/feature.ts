@@ -1,6 +1,6 @@
 /** Light queues, and lite topics, which are light queues with a parent topic. */
 
-import { requestSeries } from '../../../remoting/mod.ts';
+import { requestSeries } from '../../../network/remoting/mod.ts';
 import type { Sharing } from '../../kernel/hooks.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { remembered } from '../../kernel/request-times.ts';

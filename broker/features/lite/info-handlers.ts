@@ -1,4 +1,6 @@
 /** Requests of operators about lite topics and their consumers. */
+
+import type { Handlers } from '../../../network/remoting/mod.ts';
 import {
   brokerLiteInfo,
   groupAttribute,
@@ -16,7 +18,6 @@ import {
   PERMISSION,
   queueIndexOf,
 } from '../../../protocol/mod.ts';
-import type { Handlers } from '../../../remoting/mod.ts';
 import { continueSoon, take } from '../../../runtime/mod.ts';
 import type { OtherBrokers } from '../../clients/peers/other-brokers.ts';
 import { lightQueuesMax } from '../../send/light-routing.ts';

@@ -5,9 +5,10 @@
  * of its subscribers; or it is locked, and becomes ready when the lock ends; or a pop is loading its
  * messages.
  */
+
+import type { EndingTurn, ServerConnection } from '../../../network/remoting/mod.ts';
 import { groupAttribute } from '../../../protocol/bodies/mod.ts';
 import { splitLiteQueue } from '../../../protocol/mod.ts';
-import type { EndingTurn, ServerConnection } from '../../../remoting/mod.ts';
 import { continueSoon, SlicedJob, type Slices, type Timer } from '../../../runtime/mod.ts';
 import type { LightQueue } from '../../../store/mod.ts';
 import { HeldRequests } from '../../clients/held-requests.ts';

@@ -5,8 +5,9 @@
  *
  * The clients of a wildcard group share one `Subscriber`, which holds only the ready lite topics.
  */
+
+import type { ServerConnection } from '../../../network/remoting/mod.ts';
 import { liteQueueOf } from '../../../protocol/mod.ts';
-import type { ServerConnection } from '../../../remoting/mod.ts';
 import { NameIndex, NO_NUMBER } from '../../../store/mod.ts';
 import type { HeldRequest } from '../../clients/held-requests.ts';
 

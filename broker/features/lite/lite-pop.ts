@@ -2,9 +2,10 @@
  * One pop of a lite consumer, from its arrival to its answer. The pop names no queue: it reads and
  * locks the lite topics that are ready for its client. A notification is a pop that takes no messages.
  */
+
+import { type ServerConnection } from '../../../network/remoting/mod.ts';
 import { groupAttribute, type OrderInfo } from '../../../protocol/bodies/mod.ts';
 import { Failure } from '../../../protocol/mod.ts';
-import { type ServerConnection } from '../../../remoting/mod.ts';
 import { FatalError } from '../../../runtime/mod.ts';
 import { HeldRequest } from '../../clients/held-requests.ts';
 import { isSameAttempt, lockAfterPop } from '../../consume/pop/order-lock.ts';

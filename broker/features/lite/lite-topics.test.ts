@@ -1,10 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import { RemotingClient } from '../../../network/remoting/mod.ts';
 import { liteGroupInfo, liteTopicInfo, parentTopicInfo } from '../../../protocol/bodies/mod.ts';
 import { type Command, clientRequests, PROPERTY, responseCodes } from '../../../protocol/mod.ts';
-import { RemotingClient } from '../../../remoting/mod.ts';
 import { readBytes, sleep } from '../../../runtime/mod.ts';
-import { topicOf } from '../../../simulation/life/group-client.ts';
-import { LiteClient, type LiteMessage } from '../../../simulation/mod.ts';
 import {
   BROKER_AT,
   type BrokerWorld,
@@ -13,6 +11,8 @@ import {
   sendHeader,
   withBroker,
 } from '../../../test/fakes/broker-world.ts';
+import { topicOf } from '../../../test/simulation/life/group-client.ts';
+import { LiteClient, type LiteMessage } from '../../../test/simulation/mod.ts';
 import { age } from '../../../test/stores/aging.ts';
 
 interface LiteWorld extends BrokerWorld {

@@ -1,5 +1,5 @@
 /** The metrics of light queues and lite topics. */
-import { gauge } from '../../../metrics/mod.ts';
+import { gauge } from '../../../runtime/metrics/mod.ts';
 
 export const liteMetrics = {
   gantry_light_queues: gauge('Number of light queues, lite topics included.'),

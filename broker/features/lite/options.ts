@@ -1,5 +1,5 @@
 /** The options of light queues and lite topics. */
-import { flag, integer } from '../../../config/mod.ts';
+import { flag, integer } from '../../../runtime/config/mod.ts';
 
 const count = { min: 0, max: Number.MAX_SAFE_INTEGER, live: true } as const;
 

@@ -3,7 +3,7 @@
  * pops, not of messages. So if very many pops would each get only a message or two, the broker delays
  * them until more messages have arrived. A new pop that finds messages is answered at once.
  */
-import type { EndingTurn } from '../../../remoting/mod.ts';
+import type { EndingTurn } from '../../../network/remoting/mod.ts';
 import type { Clock } from '../../../runtime/mod.ts';
 
 /** A turn of this length means that the broker is busy: the next requests have already arrived. */

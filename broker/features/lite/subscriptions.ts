@@ -1,4 +1,6 @@
 /** Changes of the lite topics that a client consumes. */
+
+import type { ServerConnection } from '../../../network/remoting/mod.ts';
 import {
   groupAttribute,
   type LiteSubscription,
@@ -11,7 +13,6 @@ import {
   findLiteTopicProblem,
   liteQueueOf,
 } from '../../../protocol/mod.ts';
-import type { ServerConnection } from '../../../remoting/mod.ts';
 import type { LightQueue } from '../../../store/mod.ts';
 import { MEMORY_PER_NAME } from '../../send/light-routing.ts';
 import { findOffsetByTime } from './light/tiered.ts';

@@ -2,7 +2,7 @@
  * Says for each option of the broker whether two sites must agree on it. The drill compares what
  * `describeForOtherSite` returns. A test fails for an option that is in none of these lists.
  */
-import { type Option, shownValue } from '../../../config/mod.ts';
+import { type Option, shownValue } from '../../../runtime/config/mod.ts';
 import { type BrokerConfig, brokerSchema } from '../../config.ts';
 
 const namesIn = (text: string): readonly string[] => text.trim().split(/\s+/);

@@ -1,6 +1,6 @@
 /** A second site: a standby that copies the log of the primary, and can take its place. */
 
-import { BucketError } from '../../../bucket/mod.ts';
+import { BucketError } from '../../../network/bucket/mod.ts';
 import type { Feature } from '../../kernel/hooks.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { SitePort } from '../../replication/site-port.ts';

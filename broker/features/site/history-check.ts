@@ -4,7 +4,7 @@
  * What its options and keys show prevents a switchover. A failed read only fails the drill, so that an
  * outage of the bucket cannot keep a cluster at a site that it must leave.
  */
-import { BucketError } from '../../../bucket/mod.ts';
+import { BucketError } from '../../../network/bucket/mod.ts';
 import type { SiteSetup, TieredFile } from '../../../protocol/bodies/mod.ts';
 import type { Runtime } from '../../../runtime/mod.ts';
 import type { KeyFile } from '../../security/keys/key-file.ts';

@@ -3,8 +3,9 @@
  * primary needs no additional address. The standby limits the rate by delaying its reads. A low rate
  * never causes a timeout; only a silent primary does.
  */
+
+import type { RemotingClient } from '../../../network/remoting/mod.ts';
 import { brokerRequests, NO_BODY } from '../../../protocol/mod.ts';
-import type { RemotingClient } from '../../../remoting/mod.ts';
 import {
   type Address,
   type Connection,

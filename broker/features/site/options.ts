@@ -1,5 +1,5 @@
 /** The options about a second site. */
-import { addresses, type ConfigOf, flag, integer, text } from '../../../config/mod.ts';
+import { addresses, type ConfigOf, flag, integer, text } from '../../../runtime/config/mod.ts';
 
 export const siteOptions = {
   siteName: text({

@@ -1,7 +1,8 @@
 /** Exchanges reports with each address of the other site, and finds that site's elected broker. */
+
+import { RemoteRefusal, type RemotingClient } from '../../../network/remoting/mod.ts';
 import { type SiteReport, siteReport } from '../../../protocol/bodies/mod.ts';
 import { brokerRequests } from '../../../protocol/mod.ts';
-import { RemoteRefusal, type RemotingClient } from '../../../remoting/mod.ts';
 import { type Address, type Clock, formatAddress } from '../../../runtime/mod.ts';
 import { reasonOf } from '../../replication/link.ts';
 

@@ -2,14 +2,14 @@
 
 import { expect, test } from 'vitest';
 import { generationOf } from '../../../protocol/bodies/mod.ts';
-import { STORE } from '../../../simulation/clusters/servers.ts';
-import { Prng } from '../../../simulation/core/prng.ts';
-import type { Host } from '../../../simulation/host.ts';
 import { serversOf } from '../../../test/cluster/running-cluster.ts';
 import { type Site } from '../../../test/cluster/spec.ts';
 import type { SitePair } from '../../../test/fakes/site-pair.ts';
 import { startSites } from '../../../test/fakes/site-pair.ts';
 import { byLevel, firstSeed } from '../../../test/levels/level.ts';
+import { STORE } from '../../../test/simulation/clusters/servers.ts';
+import { Prng } from '../../../test/simulation/core/prng.ts';
+import type { Host } from '../../../test/simulation/host.ts';
 
 const BACKUPS = ['backupEndpoint=s3', 'backupId=one', 'backupSchedule=*/2 * * * * *'];
 const RESTORE = ['restoreEndpoint=s3', 'restoreCluster=DefaultCluster', 'restoreGroup=a'];

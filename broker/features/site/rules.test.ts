@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { firstEpochOf, generationOf } from '../../../protocol/bodies/mod.ts';
-import { Prng } from '../../../simulation/core/prng.ts';
+import { Prng } from '../../../test/simulation/core/prng.ts';
 import { decide, type OwnSite, type PeerSite } from './rules.ts';
 
 type State = OwnSite & PeerSite;

@@ -1,4 +1,6 @@
 /** Handles requests from the other site, and administrators' requests to change the primary. */
+
+import type { ServerConnection } from '../../../network/remoting/mod.ts';
 import {
   findSwitchObstacles,
   firstEpochOf,
@@ -8,7 +10,6 @@ import {
   siteStatus,
 } from '../../../protocol/bodies/mod.ts';
 import { type Command, Failure } from '../../../protocol/mod.ts';
-import type { ServerConnection } from '../../../remoting/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
 import type { GroupHandlers } from '../../replication/elections.ts';
 import type { Admission } from '../../storing/admission.ts';

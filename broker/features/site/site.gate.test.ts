@@ -1,4 +1,4 @@
-/** Two small sites. The lives in `simulation/life/` have replicas, faults and all features. */
+/** Two small sites. The lives in `test/simulation/life/` have replicas, faults and all features. */
 
 import { expect, test } from 'vitest';
 import { responseCodes } from '../../../protocol/mod.ts';

@@ -4,6 +4,7 @@
  * change as safe as a failover, and the controllers need to know nothing about sites.
  */
 
+import { RemotingClient } from '../../../network/remoting/mod.ts';
 import {
   firstEpochOf,
   generationOf,
@@ -11,7 +12,6 @@ import {
   type SiteReport,
   type SiteStatus,
 } from '../../../protocol/bodies/mod.ts';
-import { RemotingClient } from '../../../remoting/mod.ts';
 import { type Address, formatAddress, SampledWarning, sleep } from '../../../runtime/mod.ts';
 import type { Prepared } from '../../replication/comparison/log-fit.ts';
 import type { SiteHooks } from '../../replication/link.ts';

@@ -1,5 +1,5 @@
 /** Exports metrics and spans by OTLP. The last export includes what happens while the broker stops. */
-import { MetricExport } from '../../../telemetry/mod.ts';
+import { MetricExport } from '../../../network/telemetry/mod.ts';
 import type { Feature } from '../../kernel/hooks.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { sourceOf } from '../../kernel/kernel.ts';

@@ -1,4 +1,6 @@
 /** Each tenant's usage and limits, as this broker knows them (ADR 62). Kept only in memory. */
+
+import type { NoteRefusal } from '../../../network/remoting/mod.ts';
 import { TENANT_LIMIT_NAMES, type TenantLimit } from '../../../protocol/bodies/mod.ts';
 import {
   Failure,
@@ -8,7 +10,6 @@ import {
   type PropertyLookup,
   rememberingLast,
 } from '../../../protocol/mod.ts';
-import type { NoteRefusal } from '../../../remoting/mod.ts';
 import type { Users } from '../../security/users/users.ts';
 
 /** The failure for each limit. Where waiting can help, it is `FlowControl`, which clients retry. */

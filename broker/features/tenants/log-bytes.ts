@@ -6,7 +6,7 @@
  * or does not match the log, or if messages have a new owner. Memory is bounded: each tenant has one
  * sum for each log file and each period of time (`PERIOD`).
  */
-import { ownsName } from '../../../access/mod.ts';
+import { ownsName } from '../../../network/access/mod.ts';
 import { fullCrc } from '../../../protocol/mod.ts';
 import { DiskError, type Runtime, readBytes } from '../../../runtime/mod.ts';
 import type { QueueStore, RetentionStore, ScannedRecord } from '../../../store/mod.ts';

@@ -1,5 +1,5 @@
 /** The metrics of tenants. */
-import { counter, gauge } from '../../../metrics/mod.ts';
+import { counter, gauge } from '../../../runtime/metrics/mod.ts';
 
 export const tenantMetrics = {
   gantry_tenant_use: gauge(

@@ -2,8 +2,9 @@
  * Limits tenants in the tables that they all share, and whose size depends only on memory. The last
  * quarter of each table is reserved for tenants that use little of the table.
  */
+
+import type { NoteRefusal } from '../../../network/remoting/mod.ts';
 import { Failure } from '../../../protocol/mod.ts';
-import type { NoteRefusal } from '../../../remoting/mod.ts';
 import type { Clock } from '../../../runtime/mod.ts';
 import type { RequireShare } from '../../tables/files/table-limit.ts';
 import type { Account, Accounts } from './accounts.ts';

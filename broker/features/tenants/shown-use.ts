@@ -1,8 +1,8 @@
 /** Shows what tenants use, in answers and in metrics. */
-import { type ConnectionQuota, findAdministered } from '../../../access/mod.ts';
+import { type ConnectionQuota, findAdministered } from '../../../network/access/mod.ts';
+import type { Handlers } from '../../../network/remoting/mod.ts';
 import { ownLimits, type TenantUse, tenantUse } from '../../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure } from '../../../protocol/mod.ts';
-import type { Handlers } from '../../../remoting/mod.ts';
 import type { BrokerMeter } from '../../metrics.ts';
 import type { Users } from '../../security/users/users.ts';
 import type { Accounts, Use } from './accounts.ts';

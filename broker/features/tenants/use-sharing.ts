@@ -3,6 +3,8 @@
  * reports for its whole group, and a slave reports only its own rates. Client requests never wait for
  * this. If a broker does not answer for `VALID_MS`, its usage counts as 0.
  */
+
+import { RemoteRefusal } from '../../../network/remoting/mod.ts';
 import {
   RATE_QUOTAS,
   SUMMED_LIMITS,
@@ -12,7 +14,6 @@ import {
   useReport,
 } from '../../../protocol/bodies/mod.ts';
 import { brokerRequests, Failure, MASTER_ID, type RequestHeader } from '../../../protocol/mod.ts';
-import { RemoteRefusal } from '../../../remoting/mod.ts';
 import { NetworkError, type Runtime, type Timer } from '../../../runtime/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
 import {

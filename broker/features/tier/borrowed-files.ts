@@ -3,7 +3,7 @@
  * that cluster may remove the objects. The master checks the objects and copies them into its own
  * folder. Until then, they are read from the other cluster's folder.
  */
-import { type Bucket, BucketError } from '../../../bucket/mod.ts';
+import { type Bucket, BucketError } from '../../../network/bucket/mod.ts';
 import type { TieredFile } from '../../../protocol/bodies/mod.ts';
 import type { TierCatalog } from './catalog.ts';
 import type { History } from './history.ts';

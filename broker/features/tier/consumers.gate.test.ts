@@ -1,11 +1,11 @@
 /** What a new master must know of consumers, and what they may not read. */
 import { expect, test } from 'vitest';
+import { signing } from '../../../network/remoting/mod.ts';
 import { brokerRequests, responseCodes } from '../../../protocol/mod.ts';
-import { signing } from '../../../remoting/mod.ts';
-import { LiteClient } from '../../../simulation/clients/lite-client.ts';
-import { GroupClient } from '../../../simulation/life/group-client.ts';
-import type { Host } from '../../../simulation/mod.ts';
 import { bodiesIn, TIERED, TierWorld } from '../../../test/s3/tier-world.ts';
+import { LiteClient } from '../../../test/simulation/clients/lite-client.ts';
+import { GroupClient } from '../../../test/simulation/life/group-client.ts';
+import type { Host } from '../../../test/simulation/mod.ts';
 
 test('lite topics and their offsets outlast the log on a new disk', async () => {
   const world = new TierWorld();

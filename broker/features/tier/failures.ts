@@ -1,5 +1,5 @@
 /** Counts and logs the failures of tiered storage, and remembers the reasons of ongoing failures. */
-import { BucketError } from '../../../bucket/mod.ts';
+import { BucketError } from '../../../network/bucket/mod.ts';
 import { Failure } from '../../../protocol/mod.ts';
 import { DiskError, type Runtime, SampledWarning } from '../../../runtime/mod.ts';
 import { StoreError } from '../../../store/mod.ts';

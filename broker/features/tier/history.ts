@@ -4,7 +4,7 @@
  *
  * Every method rejects with a `BucketError`, also if a key is missing.
  */
-import { BucketError } from '../../../bucket/mod.ts';
+import { BucketError } from '../../../network/bucket/mod.ts';
 import type { TieredFile } from '../../../protocol/bodies/mod.ts';
 import { BoundedMap, endOfTurn } from '../../../runtime/mod.ts';
 import { StoreError } from '../../../store/mod.ts';

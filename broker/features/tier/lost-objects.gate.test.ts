@@ -1,8 +1,8 @@
 /** A lost object costs nothing while the disk has its file. Later it hides only its own messages, until it is back. */
 import { expect, test } from 'vitest';
-import { STORE } from '../../../simulation/clusters/servers.ts';
-import type { Host } from '../../../simulation/mod.ts';
 import { TIERED, TierWorld } from '../../../test/s3/tier-world.ts';
+import { STORE } from '../../../test/simulation/clusters/servers.ts';
+import type { Host } from '../../../test/simulation/mod.ts';
 import { ENCRYPTING, idOf, KEY_PATH, keyLine } from '../../../test/stores/keys.ts';
 
 const KEPT = [...TIERED, 'tierRetentionHours=2160', 'fileReservedTime=6'];

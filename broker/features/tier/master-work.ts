@@ -1,5 +1,5 @@
 /** The background jobs of a master for tiered storage. A failed job is repeated. */
-import type { Bucket } from '../../../bucket/mod.ts';
+import type { Bucket } from '../../../network/bucket/mod.ts';
 import { type Runtime, sleep } from '../../../runtime/mod.ts';
 import type { QueueStore } from '../../../store/mod.ts';
 import type { BrokerConfig } from '../../config.ts';

@@ -1,5 +1,5 @@
 /** The metrics of tiered storage. */
-import { counter, gauge } from '../../../metrics/mod.ts';
+import { counter, gauge } from '../../../runtime/metrics/mod.ts';
 
 export const tierMetrics = {
   gantry_tier_requests_total: counter('Requests to the bucket of tiered storage.', ['operation']),

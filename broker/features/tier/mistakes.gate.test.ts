@@ -1,12 +1,12 @@
 /** Wrong options, lost objects and long failures cost no more than they must. */
 import { expect, test } from 'vitest';
 import { controllerRequests, formatProperty, uniqueKeys } from '../../../protocol/mod.ts';
-import { STORE } from '../../../simulation/clusters/servers.ts';
-import { ASYNC, GROUP } from '../../../simulation/life/cluster.ts';
-import type { Host } from '../../../simulation/mod.ts';
 import { replace } from '../../../test/planted-defects.ts';
 import { BACKED_UP } from '../../../test/s3/backup-world.ts';
 import { bodiesIn, TIERED, TierWorld } from '../../../test/s3/tier-world.ts';
+import { STORE } from '../../../test/simulation/clusters/servers.ts';
+import { ASYNC, GROUP } from '../../../test/simulation/life/cluster.ts';
+import type { Host } from '../../../test/simulation/mod.ts';
 import { TierCatalog } from './catalog.ts';
 
 const LONG = [...TIERED, 'tierRetentionHours=2160'];

@@ -1,5 +1,5 @@
 /** Options of tiered storage. RocketMQ's own `tiered…` options are for another storage format. */
-import { integer, text } from '../../../config/mod.ts';
+import { integer, text } from '../../../runtime/config/mod.ts';
 import { bucketOptions } from '../backup/options.ts';
 
 /** The retention has no default. If the option got lost, a default could remove months of messages. */

@@ -5,7 +5,7 @@
  * with a CRC, and is valid only at its own position. So any range of the stream can be read and checked
  * by itself. Consecutive pages form one object, called a pack, whose name is its number.
  */
-import { type Bucket, BucketError } from '../../../bucket/mod.ts';
+import { type Bucket, BucketError } from '../../../network/bucket/mod.ts';
 import type { TieredFile } from '../../../protocol/bodies/mod.ts';
 import { crc32 } from '../../../protocol/mod.ts';
 import { endOfTurn, freeMemoryOf, type Runtime, SLICE_BYTES } from '../../../runtime/mod.ts';

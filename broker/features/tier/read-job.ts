@@ -1,5 +1,5 @@
 /** Runs a large read on another thread, because TLS and decryption cost more than serving the data. */
-import { type Bucket, BucketError } from '../../../bucket/mod.ts';
+import { type Bucket, BucketError } from '../../../network/bucket/mod.ts';
 import type { Runtime } from '../../../runtime/mod.ts';
 import { Key } from '../../security/keys/key.ts';
 import { type Range, readRange, type Stream } from './packs.ts';

@@ -1,6 +1,5 @@
 /** An entry of the catalog frees no file: each broker must first find the objects in its own bucket. */
 import { expect, test } from 'vitest';
-import type { Host } from '../../../simulation/mod.ts';
 import { startSites } from '../../../test/fakes/site-pair.ts';
 import {
   fill,
@@ -12,6 +11,7 @@ import {
 import { BACKED_UP } from '../../../test/s3/backup-world.ts';
 import { MemoryBucket } from '../../../test/s3/memory-bucket.ts';
 import { TIERED, TierWorld } from '../../../test/s3/tier-world.ts';
+import type { Host } from '../../../test/simulation/mod.ts';
 
 const KEPT = [...TIERED, 'tierRetentionHours=2160', 'fileReservedTime=6'];
 

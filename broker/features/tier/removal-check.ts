@@ -6,7 +6,7 @@
  * Only files that may go soon are checked: the oldest one, which a disk that fills up takes without
  * notice, and those after it if they have expired or the disk needs room.
  */
-import { BucketError } from '../../../bucket/mod.ts';
+import { BucketError } from '../../../network/bucket/mod.ts';
 import type { TieredFile } from '../../../protocol/bodies/mod.ts';
 import { type Clock, sleep } from '../../../runtime/mod.ts';
 import type { QueueStore, RetentionStore } from '../../../store/mod.ts';

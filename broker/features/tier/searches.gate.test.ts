@@ -6,8 +6,8 @@ import {
   formatProperty,
   responseCodes,
 } from '../../../protocol/mod.ts';
-import type { Host } from '../../../simulation/mod.ts';
 import { bodiesIn, PLACE, TierWorld } from '../../../test/s3/tier-world.ts';
+import type { Host } from '../../../test/simulation/mod.ts';
 
 const ALWAYS = { topic: 'orders', beginTimestamp: 0, endTimestamp: 2 ** 50, maxNum: 32 };
 const ROOM = '%LMQ%room';

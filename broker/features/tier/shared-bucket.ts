@@ -1,6 +1,6 @@
 /** The one bucket that uploads and readers share. It counts its requests. */
 
-import type { Bucket } from '../../../bucket/mod.ts';
+import type { Bucket } from '../../../network/bucket/mod.ts';
 import { Semaphore } from '../../../runtime/mod.ts';
 
 /** Maximum number of running requests. Each reader or searched file has at most one more waiting. */

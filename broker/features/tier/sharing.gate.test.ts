@@ -1,8 +1,8 @@
 /** What tiered storage shares with backups and restores, and how it ends. */
 import { expect, test } from 'vitest';
-import { STORE } from '../../../simulation/clusters/servers.ts';
 import { BACKED_UP } from '../../../test/s3/backup-world.ts';
 import { TIERED, TierWorld } from '../../../test/s3/tier-world.ts';
+import { STORE } from '../../../test/simulation/clusters/servers.ts';
 import { ENCRYPTING, idOf, KEY_PATH, keyLine } from '../../../test/stores/keys.ts';
 
 const ORIGINAL = 'DefaultCluster/tier/';

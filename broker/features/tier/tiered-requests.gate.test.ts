@@ -7,9 +7,9 @@ import {
   topicStatsTable,
 } from '../../../protocol/bodies/mod.ts';
 import { formatPopHandle, responseCodes, TIMER_TOPIC } from '../../../protocol/mod.ts';
-import { topicOf } from '../../../simulation/life/group-client.ts';
-import type { Host } from '../../../simulation/mod.ts';
 import { bodiesIn, PLACE, TIERED, TierWorld } from '../../../test/s3/tier-world.ts';
+import { topicOf } from '../../../test/simulation/life/group-client.ts';
+import type { Host } from '../../../test/simulation/mod.ts';
 
 const HOUR_MS = 3_600_000;
 const RETRIES = '%RETRY%readers_orders';

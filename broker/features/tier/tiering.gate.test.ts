@@ -1,9 +1,9 @@
 import { expect, test, vi } from 'vitest';
 import { METADATA_JOURNAL_TOPIC } from '../../../protocol/mod.ts';
-import { Prng } from '../../../simulation/core/prng.ts';
-import type { Host } from '../../../simulation/mod.ts';
-import { seeds } from '../../../simulation/seeds.ts';
 import { bodiesIn, PLACE, TIERED, TierWorld } from '../../../test/s3/tier-world.ts';
+import { Prng } from '../../../test/simulation/core/prng.ts';
+import type { Host } from '../../../test/simulation/mod.ts';
+import { seeds } from '../../../test/simulation/seeds.ts';
 import { ENCRYPTING, idOf, KEY_PATH, keyLine } from '../../../test/stores/keys.ts';
 import type { Broker } from '../../mod.ts';
 import { MetadataJournal } from '../../storing/journal/journal.ts';

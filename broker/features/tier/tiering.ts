@@ -5,7 +5,7 @@
  * options are removed by mistake, the broker keeps its log and lets readers wait. It does not treat
  * tiered messages as expired.
  */
-import { type Bucket, BucketError, type BucketSettings } from '../../../bucket/mod.ts';
+import { type Bucket, BucketError, type BucketSettings } from '../../../network/bucket/mod.ts';
 import type { TieredFile } from '../../../protocol/bodies/mod.ts';
 import { type Clock, prepareToFreeBuffers, type Runtime, sleep } from '../../../runtime/mod.ts';
 import type { ConsumeQueue, QueueStore, RetentionStore } from '../../../store/mod.ts';

@@ -8,7 +8,7 @@
  * without the queue table of the last file, or skips the damaged records of the log. If the disk has
  * room, the broker waits longer for records that a replica may be able to repair.
  */
-import { type Bucket, BucketError } from '../../../bucket/mod.ts';
+import { type Bucket, BucketError } from '../../../network/bucket/mod.ts';
 import type { TieredFile } from '../../../protocol/bodies/mod.ts';
 import type { Runtime } from '../../../runtime/mod.ts';
 import type { LogStore } from '../../../store/mod.ts';

@@ -1,5 +1,5 @@
 /** One attempt to upload a part of the log. It may run on another thread. */
-import { type Bucket, BucketError } from '../../../bucket/mod.ts';
+import { type Bucket, BucketError } from '../../../network/bucket/mod.ts';
 import type { TieredFile } from '../../../protocol/bodies/mod.ts';
 import { DiskError, type Runtime } from '../../../runtime/mod.ts';
 import { StoreError } from '../../../store/mod.ts';

@@ -4,7 +4,7 @@
  *
  * If the disk has no room to sort a whole file, the file is uploaded in parts, each with its entry.
  */
-import { BucketError } from '../../../bucket/mod.ts';
+import { BucketError } from '../../../network/bucket/mod.ts';
 import type { TieredFile } from '../../../protocol/bodies/mod.ts';
 import { DiskError, type Runtime } from '../../../runtime/mod.ts';
 import { type QueueStore, StoreError } from '../../../store/mod.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { RemotingClient } from '../../../network/remoting/mod.ts';
 import { brokerRequests } from '../../../protocol/mod.ts';
-import { RemotingClient } from '../../../remoting/mod.ts';
 import { NetworkError } from '../../../runtime/mod.ts';
 import { SERVERS } from '../../../test/cluster/spec.ts';
 import { withClosedCluster } from '../../../test/fakes/closed-cluster.ts';

@@ -4,9 +4,14 @@
  *
  * A master returns journal records only on a connection that has sent PREPARE_REPLICA.
  */
+
+import {
+  INTERNAL_ERROR,
+  RemoteRefusal,
+  type RemotingClient,
+} from '../../../network/remoting/mod.ts';
 import { epochCache } from '../../../protocol/bodies/mod.ts';
 import { brokerRequests, RECORD, responseCodes, WITHHELD_RECORD } from '../../../protocol/mod.ts';
-import { INTERNAL_ERROR, RemoteRefusal, type RemotingClient } from '../../../remoting/mod.ts';
 import { type Address, NetworkError } from '../../../runtime/mod.ts';
 import type { LogStore } from '../../../store/mod.ts';
 import type { LogHistory } from '../epochs.ts';

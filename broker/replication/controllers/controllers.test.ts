@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { dispatcher, RemotingClient, RemotingServer } from '../../../network/remoting/mod.ts';
 import { controllerRequests, Failure } from '../../../protocol/mod.ts';
-import { dispatcher, RemotingClient, RemotingServer } from '../../../remoting/mod.ts';
-import { Simulation } from '../../../simulation/mod.ts';
+import { Simulation } from '../../../test/simulation/mod.ts';
 import { Controllers } from './controllers.ts';
 
 test('the name of the leader is looked up again if it has led to another controller', async () => {

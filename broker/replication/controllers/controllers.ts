@@ -2,15 +2,16 @@
  * The client for the controllers: finds their leader and sends requests to it. While the leader does
  * not answer this broker, the other controllers relay requests and heartbeats to the leader.
  */
-import { brokerNames, brokerReplicas } from '../../../protocol/bodies/mod.ts';
-import { controllerRequests, FOR_LEADER, responseCodes } from '../../../protocol/mod.ts';
+
 import {
   RemoteRefusal,
   type RemotingClient,
   type Reply,
   type TypedRequest,
   type TypedRow,
-} from '../../../remoting/mod.ts';
+} from '../../../network/remoting/mod.ts';
+import { brokerNames, brokerReplicas } from '../../../protocol/bodies/mod.ts';
+import { controllerRequests, FOR_LEADER, responseCodes } from '../../../protocol/mod.ts';
 import { formatAddress, NetworkError } from '../../../runtime/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
 import type { Lifetime } from '../member.ts';

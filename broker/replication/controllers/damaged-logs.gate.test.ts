@@ -2,10 +2,10 @@
 import { expect, test } from 'vitest';
 import { decodeRecords, SYS_FLAG } from '../../../protocol/mod.ts';
 import type { Disk } from '../../../runtime/mod.ts';
-import { STORE } from '../../../simulation/clusters/servers.ts';
-import { LOG_FILE_BYTES, ONE_CONTROLLER } from '../../../simulation/life/cluster.ts';
-import type { Host } from '../../../simulation/mod.ts';
 import { Group } from '../../../test/fakes/group-world.ts';
+import { STORE } from '../../../test/simulation/clusters/servers.ts';
+import { LOG_FILE_BYTES, ONE_CONTROLLER } from '../../../test/simulation/life/cluster.ts';
+import type { Host } from '../../../test/simulation/mod.ts';
 
 const COUNT = 20;
 const BODY = 'x'.repeat(LOG_FILE_BYTES / 8);

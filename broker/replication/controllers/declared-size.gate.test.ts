@@ -1,10 +1,10 @@
 /** Controllers that have lost their data wait for as many brokers as `totalReplicas` names. */
 import { describe, expect, test } from 'vitest';
+import { RemotingClient } from '../../../network/remoting/mod.ts';
 import { controllerRequests } from '../../../protocol/mod.ts';
-import { RemotingClient } from '../../../remoting/mod.ts';
-import { ASYNC, GROUP, ONE_CONTROLLER, quorumOf } from '../../../simulation/life/cluster.ts';
-import type { Host } from '../../../simulation/mod.ts';
 import { Group } from '../../../test/fakes/group-world.ts';
+import { ASYNC, GROUP, ONE_CONTROLLER, quorumOf } from '../../../test/simulation/life/cluster.ts';
+import type { Host } from '../../../test/simulation/mod.ts';
 
 const DURABILITIES = { Quorum: quorumOf(3), Async: ASYNC, 'left out': {} };
 

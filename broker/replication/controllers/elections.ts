@@ -2,13 +2,14 @@
  * Elections by controllers (`enableControllerMode`): the broker registers, sends heartbeats, and turns
  * the controllers' decisions into events. While it reaches no controller, it keeps its role.
  */
+
+import { RemoteRefusal } from '../../../network/remoting/mod.ts';
 import {
   brokerRequests,
   controllerRequests,
   Failure,
   responseCodes,
 } from '../../../protocol/mod.ts';
-import { RemoteRefusal } from '../../../remoting/mod.ts';
 import {
   type Address,
   changeState,

@@ -1,6 +1,7 @@
 /** Three brokers and a controller on simulated hosts. */
 
 import { expect, test } from 'vitest';
+import { RemotingClient } from '../../../network/remoting/mod.ts';
 import {
   brokerRequests,
   type Command,
@@ -8,13 +9,12 @@ import {
   nameServerRequests,
   responseCodes,
 } from '../../../protocol/mod.ts';
-import { RemotingClient } from '../../../remoting/mod.ts';
 import { readText } from '../../../runtime/mod.ts';
-import { SimulatedCluster } from '../../../simulation/clusters/simulated-cluster.ts';
-import { NAME_SERVER } from '../../../simulation/clusters/specs.ts';
-import { type Host } from '../../../simulation/mod.ts';
 import { type Settings } from '../../../test/cluster/spec.ts';
 import { pullHeader, requestOf, sendHeader } from '../../../test/fakes/broker-world.ts';
+import { SimulatedCluster } from '../../../test/simulation/clusters/simulated-cluster.ts';
+import { NAME_SERVER } from '../../../test/simulation/clusters/specs.ts';
+import { type Host } from '../../../test/simulation/mod.ts';
 
 const BALANCED = ['groupListenPort=10913', 'groupAddress=balancer:10913'];
 

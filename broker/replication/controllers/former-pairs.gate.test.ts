@@ -1,9 +1,9 @@
 /** A configured master and its slave move to controllers in the wrong order, on simulated hosts. */
 import { expect, test } from 'vitest';
-import { nameServerProgram } from '../../../simulation/clusters/servers.ts';
-import { quorumOf } from '../../../simulation/life/cluster.ts';
-import type { Host } from '../../../simulation/mod.ts';
 import { Group } from '../../../test/fakes/group-world.ts';
+import { nameServerProgram } from '../../../test/simulation/clusters/servers.ts';
+import { quorumOf } from '../../../test/simulation/life/cluster.ts';
+import type { Host } from '../../../test/simulation/mod.ts';
 
 /** Both have one message. The master has gone on without its slave, and both are stopped. */
 async function formerPair(goOn: (group: Group, master: Host) => Promise<unknown>) {

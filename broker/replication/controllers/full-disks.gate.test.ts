@@ -1,10 +1,10 @@
 /** A group with controllers in which one disk fills up, on simulated hosts. */
 import { expect, test } from 'vitest';
 import { HALF_TOPIC, responseCodes } from '../../../protocol/mod.ts';
-import { ASYNC, ONE_CONTROLLER } from '../../../simulation/life/cluster.ts';
-import type { Host } from '../../../simulation/mod.ts';
 import { Group } from '../../../test/fakes/group-world.ts';
 import { isAtLeast } from '../../../test/levels/level.ts';
+import { ASYNC, ONE_CONTROLLER } from '../../../test/simulation/life/cluster.ts';
+import type { Host } from '../../../test/simulation/mod.ts';
 
 /**
  * A group with several log files that were read, on disks whose usage `fill` sets in percent. `starts` is where the

@@ -1,11 +1,11 @@
 /** Planned hand-overs, most of them in a group whose senders do not wait for replicas. */
 import { expect, test } from 'vitest';
 import { brokerRequests, responseCodes } from '../../../protocol/mod.ts';
-import { ASYNC } from '../../../simulation/life/cluster.ts';
-import { type Fields, GroupClient } from '../../../simulation/life/group-client.ts';
-import type { Host } from '../../../simulation/mod.ts';
 import { sendHeader } from '../../../test/fakes/broker-world.ts';
 import { Group } from '../../../test/fakes/group-world.ts';
+import { ASYNC } from '../../../test/simulation/life/cluster.ts';
+import { type Fields, GroupClient } from '../../../test/simulation/life/group-client.ts';
+import type { Host } from '../../../test/simulation/mod.ts';
 
 const { SUCCESS } = responseCodes;
 const queue = { consumerGroup: 'readers', topic: 'orders', queueId: 0 };

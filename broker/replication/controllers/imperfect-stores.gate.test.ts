@@ -1,15 +1,15 @@
 /** All brokers of a group are killed, and several stores have a defect. Together they have everything. */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { RemotingClient } from '../../../network/remoting/mod.ts';
 import { brokerRequests, controllerRequests, decodeRecords } from '../../../protocol/mod.ts';
-import { RemotingClient } from '../../../remoting/mod.ts';
 import { assert } from '../../../runtime/mod.ts';
-import { STORE } from '../../../simulation/clusters/servers.ts';
-import { GROUP, LOG_FILE_BYTES } from '../../../simulation/life/cluster.ts';
-import type { Host } from '../../../simulation/mod.ts';
 import { pullHeader } from '../../../test/fakes/broker-world.ts';
 import { Group } from '../../../test/fakes/group-world.ts';
 import { byLevel, firstSeed } from '../../../test/levels/level.ts';
+import { STORE } from '../../../test/simulation/clusters/servers.ts';
+import { GROUP, LOG_FILE_BYTES } from '../../../test/simulation/life/cluster.ts';
+import type { Host } from '../../../test/simulation/mod.ts';
 
 const MODES = ['controllers', 'dledger'] as const;
 /** These name a damaged record. `old` is before the checkpoint, and `uncopied` is only in that log. */

@@ -1,11 +1,11 @@
 /** Light queues in a group with controllers whose brokers do not all have the same records. */
 import { expect, test } from 'vitest';
 import { decodeRecords, PROPERTY, parseProperties } from '../../../protocol/mod.ts';
-import { STORE } from '../../../simulation/clusters/servers.ts';
-import { LOG_FILE_BYTES } from '../../../simulation/life/cluster.ts';
-import { pullOf } from '../../../simulation/life/group-client.ts';
-import type { Host } from '../../../simulation/mod.ts';
 import { Group } from '../../../test/fakes/group-world.ts';
+import { STORE } from '../../../test/simulation/clusters/servers.ts';
+import { LOG_FILE_BYTES } from '../../../test/simulation/life/cluster.ts';
+import { pullOf } from '../../../test/simulation/life/group-client.ts';
+import type { Host } from '../../../test/simulation/mod.ts';
 
 const QUEUE = '%LMQ%$orders$a';
 const MAGIC = Buffer.from('daa320a7', 'hex');

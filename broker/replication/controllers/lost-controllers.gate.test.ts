@@ -1,10 +1,10 @@
 /** A group whose controllers have no history of it, on simulated hosts. */
 import { expect, test, vi } from 'vitest';
+import { RemotingClient } from '../../../network/remoting/mod.ts';
 import { controllerRequests, responseCodes } from '../../../protocol/mod.ts';
-import { RemotingClient } from '../../../remoting/mod.ts';
-import { GROUP, quorumOf } from '../../../simulation/life/cluster.ts';
-import type { Host } from '../../../simulation/mod.ts';
 import { Group } from '../../../test/fakes/group-world.ts';
+import { GROUP, quorumOf } from '../../../test/simulation/life/cluster.ts';
+import type { Host } from '../../../test/simulation/mod.ts';
 
 test('one restored store starts a group alone, and fills two empty ones', async () => {
   const before = await Group.ofThree();

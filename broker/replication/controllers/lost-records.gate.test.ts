@@ -5,17 +5,17 @@
 import { expect, test } from 'vitest';
 import { controllerRequests, decodeRecords } from '../../../protocol/mod.ts';
 import { assert } from '../../../runtime/mod.ts';
+import { byLevel, firstSeed } from '../../../test/levels/level.ts';
 import {
   ASYNC,
   Cluster,
   GROUP,
   LOG_FILE_BYTES,
   ONE_CONTROLLER,
-} from '../../../simulation/life/cluster.ts';
-import { DledgerCluster } from '../../../simulation/life/dledger-cluster.ts';
-import { GroupClient, pullOf } from '../../../simulation/life/group-client.ts';
-import { type Host, Prng } from '../../../simulation/mod.ts';
-import { byLevel, firstSeed } from '../../../test/levels/level.ts';
+} from '../../../test/simulation/life/cluster.ts';
+import { DledgerCluster } from '../../../test/simulation/life/dledger-cluster.ts';
+import { GroupClient, pullOf } from '../../../test/simulation/life/group-client.ts';
+import { type Host, Prng } from '../../../test/simulation/mod.ts';
 
 interface LogRange {
   readonly from: number;

@@ -1,9 +1,9 @@
 /** When a master waits for a majority only. The lives have the faults that meet a replica that lags. */
 import { expect, test } from 'vitest';
 import { controllerRequests } from '../../../protocol/mod.ts';
-import { GROUP, quorumOf } from '../../../simulation/life/cluster.ts';
 import { Group } from '../../../test/fakes/group-world.ts';
 import { replace } from '../../../test/planted-defects.ts';
+import { GROUP, quorumOf } from '../../../test/simulation/life/cluster.ts';
 import { MasterLink } from '../master-link.ts';
 
 async function groupOf(size: number): Promise<Group> {

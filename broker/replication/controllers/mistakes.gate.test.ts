@@ -1,15 +1,15 @@
 /** A group with controllers after damaged files and wrong options, on simulated hosts. */
 import { expect, test } from 'vitest';
+import { RemotingClient } from '../../../network/remoting/mod.ts';
 import { syncStateSet } from '../../../protocol/bodies/mod.ts';
 import { brokerRequests, decodeRecords, responseCodes } from '../../../protocol/mod.ts';
-import { RemotingClient } from '../../../remoting/mod.ts';
 import { readBytes, replaceFile } from '../../../runtime/mod.ts';
-import { LOG_FILE_BYTES } from '../../../simulation/life/cluster.ts';
-import { topicOf } from '../../../simulation/life/group-client.ts';
-import type { Host } from '../../../simulation/mod.ts';
 import { pullHeader, sendHeader } from '../../../test/fakes/broker-world.ts';
 import { Group } from '../../../test/fakes/group-world.ts';
 import { replace as plant } from '../../../test/planted-defects.ts';
+import { LOG_FILE_BYTES } from '../../../test/simulation/life/cluster.ts';
+import { topicOf } from '../../../test/simulation/life/group-client.ts';
+import type { Host } from '../../../test/simulation/mod.ts';
 import { Replicas } from '../replicas.ts';
 
 const { SUCCESS } = responseCodes;

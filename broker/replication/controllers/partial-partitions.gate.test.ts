@@ -1,9 +1,9 @@
 /** A group serves if most of its brokers reach each other, and each of them most controllers. */
 import { expect, test } from 'vitest';
-import { quorumOf } from '../../../simulation/life/cluster.ts';
-import type { Host } from '../../../simulation/mod.ts';
 import { Group } from '../../../test/fakes/group-world.ts';
 import { byLevel, firstSeed } from '../../../test/levels/level.ts';
+import { quorumOf } from '../../../test/simulation/life/cluster.ts';
+import type { Host } from '../../../test/simulation/mod.ts';
 
 const SERVE_MS = 12_000;
 const length = byLevel({ quick: 2, gate: 6, search: 60 });

@@ -1,9 +1,9 @@
 /** Lives find defects in the moves of clients to the master, and in reads from the slave in a zone. */
 import { expect, test } from 'vitest';
-import type { FaultName } from '../../../simulation/life/faults/faults.ts';
-import type { FeatureName } from '../../../simulation/life/features.ts';
-import { liveWholeLife } from '../../../simulation/life/life.ts';
 import { replace } from '../../../test/planted-defects.ts';
+import type { FaultName } from '../../../test/simulation/life/faults/faults.ts';
+import type { FeatureName } from '../../../test/simulation/life/features.ts';
+import { liveWholeLife } from '../../../test/simulation/life/life.ts';
 import { Producers } from '../../clients/producers.ts';
 import { ZoneReads } from '../../consume/pull/zone-reads.ts';
 import { GroupPort } from '../../features/group-address/group-port.ts';

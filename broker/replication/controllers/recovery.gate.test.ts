@@ -1,11 +1,11 @@
 /** A group with controllers after restores, lost disks and full disks, on simulated hosts. */
 import { expect, test } from 'vitest';
 import { responseCodes } from '../../../protocol/mod.ts';
-import { ASYNC, quorumOf } from '../../../simulation/life/cluster.ts';
-import { pullOf } from '../../../simulation/life/group-client.ts';
-import type { Host } from '../../../simulation/mod.ts';
 import { Group } from '../../../test/fakes/group-world.ts';
 import { replace } from '../../../test/planted-defects.ts';
+import { ASYNC, quorumOf } from '../../../test/simulation/life/cluster.ts';
+import { pullOf } from '../../../test/simulation/life/group-client.ts';
+import type { Host } from '../../../test/simulation/mod.ts';
 import { Writer } from '../../storing/journal/writer.ts';
 import { MasterLink } from '../master-link.ts';
 

@@ -1,11 +1,11 @@
 /** Clients at the group port while all brokers restart in turn, on simulated hosts. */
 import { expect, test } from 'vitest';
+import { answer, RemotingClient } from '../../../network/remoting/mod.ts';
 import { brokerRequests, clientRequests, PULL_FLAG, responseCodes } from '../../../protocol/mod.ts';
-import { answer, RemotingClient } from '../../../remoting/mod.ts';
 import { sleep } from '../../../runtime/mod.ts';
-import { GroupClient } from '../../../simulation/life/group-client.ts';
 import { pullHeader } from '../../../test/fakes/broker-world.ts';
 import { Group } from '../../../test/fakes/group-world.ts';
+import { GroupClient } from '../../../test/simulation/life/group-client.ts';
 
 const SETTINGS = ['groupListenPort=10913'];
 const RUNNING_INFO = JSON.stringify({

@@ -1,8 +1,8 @@
 /** A broker that has controllers but no replica, and so no journal, is killed just after a change. */
 import { expect, test } from 'vitest';
 import { responseCodes } from '../../../protocol/mod.ts';
-import { ASYNC } from '../../../simulation/life/cluster.ts';
 import { Group } from '../../../test/fakes/group-world.ts';
+import { ASYNC } from '../../../test/simulation/life/cluster.ts';
 
 async function groupOfOne(): Promise<Group> {
   const group = new Group(1);

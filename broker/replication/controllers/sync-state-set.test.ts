@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
+import { RemoteRefusal } from '../../../network/remoting/mod.ts';
 import { type Command, responseCodes } from '../../../protocol/mod.ts';
-import { RemoteRefusal } from '../../../remoting/mod.ts';
 import { NetworkError, type Runtime, sleep } from '../../../runtime/mod.ts';
-import { simulated } from '../../../simulation/mod.ts';
 import { brokerConfig } from '../../../test/fakes/broker-world.ts';
+import { simulated } from '../../../test/simulation/mod.ts';
 import { reachedBy } from '../quorum.ts';
 import { SyncStateSetPolicy } from '../sync-state-policy.ts';
 import { SyncStateSet } from './sync-state-set.ts';

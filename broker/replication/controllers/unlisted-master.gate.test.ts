@@ -1,7 +1,7 @@
 /** The master of a group with controllers must be a broker that clients can find. */
 import { expect, test } from 'vitest';
-import { nameServerProgram } from '../../../simulation/clusters/servers.ts';
 import { Group } from '../../../test/fakes/group-world.ts';
+import { nameServerProgram } from '../../../test/simulation/clusters/servers.ts';
 
 async function listedGroup() {
   const group = new Group(1);

@@ -1,9 +1,9 @@
 /** A store keeps its messages, with their offsets, when its group becomes a DLedger group or ends as one. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { controllerProgram } from '../../../simulation/clusters/servers.ts';
-import type { Host } from '../../../simulation/mod.ts';
 import { DledgerWorld } from '../../../test/fakes/dledger-world.ts';
+import { controllerProgram } from '../../../test/simulation/clusters/servers.ts';
+import type { Host } from '../../../test/simulation/mod.ts';
 
 const large = (name: string): string => name.padEnd(20_000, '.');
 

@@ -1,15 +1,15 @@
-/** A DLedger group on simulated hosts. `simulation/life/` has the random faults. */
+/** A DLedger group on simulated hosts. `test/simulation/life/` has the random faults. */
 import { expect, test } from 'vitest';
-import { loadConfig } from '../../../config/mod.ts';
+import { RemotingClient } from '../../../network/remoting/mod.ts';
 import { brokerRequests, dledgerRequests, responseCodes } from '../../../protocol/mod.ts';
 import { encodeStreamMessage } from '../../../raft/mod.ts';
-import { RemotingClient } from '../../../remoting/mod.ts';
+import { loadConfig } from '../../../runtime/config/mod.ts';
 import { replaceFile } from '../../../runtime/mod.ts';
-import { liveWholeLife } from '../../../simulation/life/life.ts';
 import { brokerConfig, sendHeader } from '../../../test/fakes/broker-world.ts';
 import { DledgerWorld } from '../../../test/fakes/dledger-world.ts';
 import { level } from '../../../test/levels/level.ts';
 import { replace } from '../../../test/planted-defects.ts';
+import { liveWholeLife } from '../../../test/simulation/life/life.ts';
 import { brokerSchema } from '../../config.ts';
 import { startBroker } from '../../main.ts';
 import { Replicas } from '../replicas.ts';

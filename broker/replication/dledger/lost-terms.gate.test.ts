@@ -5,10 +5,10 @@
  */
 import { expect, test } from 'vitest';
 import { decodeRecords } from '../../../protocol/mod.ts';
-import { DledgerCluster } from '../../../simulation/life/dledger-cluster.ts';
-import { GroupClient, pullOf } from '../../../simulation/life/group-client.ts';
-import type { Host } from '../../../simulation/mod.ts';
 import { byLevel, firstSeed } from '../../../test/levels/level.ts';
+import { DledgerCluster } from '../../../test/simulation/life/dledger-cluster.ts';
+import { GroupClient, pullOf } from '../../../test/simulation/life/group-client.ts';
+import type { Host } from '../../../test/simulation/mod.ts';
 
 const EPOCH_FILE = '/data/store/epochFileCheckpoint';
 /** It is longer than two pages, so that its start and its end can be damaged separately. */

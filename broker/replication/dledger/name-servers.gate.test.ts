@@ -1,7 +1,7 @@
 /** The master of a DLedger group must be a broker that clients can find. */
 import { expect, test } from 'vitest';
-import { nameServerProgram } from '../../../simulation/clusters/servers.ts';
 import { DledgerWorld } from '../../../test/fakes/dledger-world.ts';
+import { nameServerProgram } from '../../../test/simulation/clusters/servers.ts';
 
 async function groupThatPrefersA() {
   const group = new DledgerWorld(1, 3);

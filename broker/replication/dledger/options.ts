@@ -1,5 +1,5 @@
 /** Options of DLedger groups, whose brokers elect their master among themselves. */
-import { type ConfigOf, flag, integer, paths, text } from '../../../config/mod.ts';
+import { type ConfigOf, flag, integer, paths, text } from '../../../runtime/config/mod.ts';
 import { type Address, formatAddress, parseAddress } from '../../../runtime/mod.ts';
 
 const PEER = /^[A-Za-z]\d{1,6}-\S+:\d{1,5}$/;

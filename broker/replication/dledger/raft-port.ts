@@ -2,6 +2,8 @@
  * Carries Raft's messages between the brokers of a DLedger group, through the ports in `dLegerPeers`.
  * It has a server of its own, so that busy clients do not delay an election.
  */
+
+import { dispatcher, NO_ANSWER, PeerSender } from '../../../network/remoting/mod.ts';
 import { dledgerRequests, Failure, type RequestHeader } from '../../../protocol/mod.ts';
 import {
   decodeStreamMessage,
@@ -9,7 +11,6 @@ import {
   requireMessage,
   type StreamMessage,
 } from '../../../raft/mod.ts';
-import { dispatcher, NO_ANSWER, PeerSender } from '../../../remoting/mod.ts';
 import { type Address, changeState, formatAddress, SampledWarning } from '../../../runtime/mod.ts';
 import type { Master } from '../core-events.ts';
 import type { ElectionParts } from '../driver.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { loadConfig } from '../../../config/mod.ts';
-import { Simulation } from '../../../simulation/mod.ts';
+import { loadConfig } from '../../../runtime/config/mod.ts';
+import { Simulation } from '../../../test/simulation/mod.ts';
 import { brokerSchema } from '../../config.ts';
 import { VoteFile } from './vote-file.ts';
 

@@ -3,8 +3,9 @@
  * `gantryBehind` stores the vote's `isBehind`, and `gantryMembers` lists the member ids of the group
  * that the broker joined.
  */
-import { parseProperties } from '../../../config/mod.ts';
+
 import type { Vote } from '../../../raft/mod.ts';
+import { parseProperties } from '../../../runtime/config/mod.ts';
 import { type Disk, readText } from '../../../runtime/mod.ts';
 import { StoreError } from '../../../store/mod.ts';
 import type { BrokerConfig } from '../../config.ts';

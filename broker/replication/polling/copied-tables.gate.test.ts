@@ -7,9 +7,9 @@ import {
   subscriptionGroupTable,
   topicConfigTable,
 } from '../../../protocol/bodies/mod.ts';
-import { singleBroker } from '../../../simulation/clusters/specs.ts';
 import type { PolledPair } from '../../../test/fakes/polled-pair.ts';
 import { startPolledPair } from '../../../test/fakes/polled-pair.ts';
+import { singleBroker } from '../../../test/simulation/clusters/specs.ts';
 
 const CONFIG = '/data/store/config';
 const topic = 'orders';

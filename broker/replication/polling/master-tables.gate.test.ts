@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { subscriptionGroupConfig, subscriptionGroupTable } from '../../../protocol/bodies/mod.ts';
 import { brokerRequests } from '../../../protocol/mod.ts';
-import { simulated } from '../../../simulation/mod.ts';
+import { simulated } from '../../../test/simulation/mod.ts';
 import { pageOf } from '../../tables/files/pages.ts';
 import { fetchPages, type PolledMaster } from './master-tables.ts';
 

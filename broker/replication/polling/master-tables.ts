@@ -5,8 +5,9 @@
  * Invariant: a result has every key of one version of the master's table. So the result shows
  * deletions, which a list of changes since a cursor would not show.
  */
+
+import type { RemotingClient, TypedRow } from '../../../network/remoting/mod.ts';
 import { type DataVersion, isSameVersion, versionText } from '../../../protocol/bodies/mod.ts';
-import type { RemotingClient, TypedRow } from '../../../remoting/mod.ts';
 import { type Address, type Clock, endOfTurn, NetworkError } from '../../../runtime/mod.ts';
 
 /** RocketMQ's page sizes. The request for topics uses the first, the one for groups the second. */

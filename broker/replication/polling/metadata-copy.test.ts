@@ -10,7 +10,7 @@ import {
 } from '../../../protocol/bodies/mod.ts';
 import { POP_JOURNAL_TOPIC, REVIVE_GROUP } from '../../../protocol/mod.ts';
 import { type Runtime, runAtOnce, sleep } from '../../../runtime/mod.ts';
-import { simulated } from '../../../simulation/mod.ts';
+import { simulated } from '../../../test/simulation/mod.ts';
 import { RequestModes } from '../../consume/pop/request-modes.ts';
 import { DelayProgress } from '../../send/delays/delay-progress.ts';
 import { type PolledTables, topicsTable } from '../../storing/journal/tables.ts';

@@ -2,6 +2,8 @@
  * Polls a master without a journal for its topics, groups and offsets, so that this slave can replace
  * that master. Each round fetches one table after another. A table that fails does not stop the others.
  */
+
+import { RemoteRefusal, type TypedRow } from '../../../network/remoting/mod.ts';
 import {
   type ConsumerOffsetTable,
   consumerOffsetTable,
@@ -13,7 +15,6 @@ import {
   topicConfigTable,
 } from '../../../protocol/bodies/mod.ts';
 import { brokerRequests, POP_JOURNAL_TOPIC, REVIVE_GROUP } from '../../../protocol/mod.ts';
-import { RemoteRefusal, type TypedRow } from '../../../remoting/mod.ts';
 import { type Address, formatAddress, type Timer } from '../../../runtime/mod.ts';
 import { TIMERS_KEY } from '../../storing/journal/tables.ts';
 import { reasonOf } from '../link.ts';

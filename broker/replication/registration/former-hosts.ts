@@ -4,7 +4,7 @@
  * hears of this broker. When two host names lead to one address, this file resolves them again, one at
  * a time.
  */
-import type { RemotingClient } from '../../../remoting/mod.ts';
+import type { RemotingClient } from '../../../network/remoting/mod.ts';
 import { formatAddress, NetworkError, type Runtime } from '../../../runtime/mod.ts';
 import type { NameServerLink } from './name-server-link.ts';
 

@@ -1,15 +1,15 @@
 import { expect, test } from 'vitest';
+import { dispatcher, RemotingClient, RemotingServer } from '../../../network/remoting/mod.ts';
 import {
   registration as registrationBody,
   topicConfigList as topicConfigListBody,
   topicRouteData,
 } from '../../../protocol/bodies/mod.ts';
 import { brokerRequests, crc32, Failure, nameServerRequests } from '../../../protocol/mod.ts';
-import { dispatcher, RemotingClient, RemotingServer } from '../../../remoting/mod.ts';
 import { type Runtime, sleep } from '../../../runtime/mod.ts';
-import { topicOf } from '../../../simulation/life/group-client.ts';
-import { type Host, Simulation } from '../../../simulation/mod.ts';
 import { brokerConfig, sendHeader } from '../../../test/fakes/broker-world.ts';
+import { topicOf } from '../../../test/simulation/life/group-client.ts';
+import { type Host, Simulation } from '../../../test/simulation/mod.ts';
 import { type Broker, startBroker } from '../../mod.ts';
 import { newTopic } from '../../tables/topics/topic-config.ts';
 

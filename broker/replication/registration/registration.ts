@@ -6,6 +6,8 @@
  * version, the name server would take the later parts as already known, and ignore their changes to
  * existing topics.
  */
+
+import { RemotingClient } from '../../../network/remoting/mod.ts';
 import {
   type Registration as Announced,
   brokerMemberGroupAnswer,
@@ -17,7 +19,6 @@ import {
   topicRouteData,
 } from '../../../protocol/bodies/mod.ts';
 import { crc32, nameServerRequests, PERMISSION } from '../../../protocol/mod.ts';
-import { RemotingClient } from '../../../remoting/mod.ts';
 import { type Address, formatAddress, type Runtime, type Timer } from '../../../runtime/mod.ts';
 import type { NameServerList } from '../../clients/peers/name-server-list.ts';
 import { type BrokerConfig, heartbeatTimeoutMs } from '../../config.ts';

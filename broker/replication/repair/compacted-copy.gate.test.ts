@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { liveWholeLife } from '../../../simulation/life/life.ts';
-import type { KeyModel } from '../../../simulation/life/models/key-model.ts';
+import { liveWholeLife } from '../../../test/simulation/life/life.ts';
+import type { KeyModel } from '../../../test/simulation/life/models/key-model.ts';
 
 test('a replica with a new disk gets the keys that have left the log', async () => {
   const { models, violation } = await liveWholeLife(1, ['disk replaced after the retention'], {

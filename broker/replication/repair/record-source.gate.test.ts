@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { RECORD } from '../../../protocol/mod.ts';
-import { STORE } from '../../../simulation/clusters/servers.ts';
-import { Simulation } from '../../../simulation/mod.ts';
 import { ENFORCED_TLS, withClosedCluster } from '../../../test/fakes/closed-cluster.ts';
+import { STORE } from '../../../test/simulation/clusters/servers.ts';
+import { Simulation } from '../../../test/simulation/mod.ts';
 import { recordSource } from './record-source.ts';
 
 test('a configured pair that demands signatures and TLS repairs its log, without useTLS', async () => {

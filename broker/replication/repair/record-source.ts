@@ -2,8 +2,9 @@
  * Fetches records from the other brokers of the group, to repair a damaged log. If no broker of the
  * group has the record, a standby asks the primary site.
  */
+
+import type { RemotingClient } from '../../../network/remoting/mod.ts';
 import { ANY_EPOCH, brokerRequests } from '../../../protocol/mod.ts';
-import type { RemotingClient } from '../../../remoting/mod.ts';
 import { formatAddress, NetworkError, sleep } from '../../../runtime/mod.ts';
 import type { RecordSource, WantedRecord } from '../../../store/mod.ts';
 import type { Replica } from '../driver.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { readText, replaceFile } from '../../../runtime/mod.ts';
-import { Simulation } from '../../../simulation/mod.ts';
 import type { LogOffset, MessageStore } from '../../../store/mod.ts';
+import { Simulation } from '../../../test/simulation/mod.ts';
 import { ReplicaState } from './replica-state.ts';
 import { LACKS } from './state-file.ts';
 

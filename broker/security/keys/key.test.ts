@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { replaceFile } from '../../../runtime/mod.ts';
-import { Simulation } from '../../../simulation/mod.ts';
+import { Simulation } from '../../../test/simulation/mod.ts';
 import { idOf, keyLine } from '../../../test/stores/keys.ts';
 import { Key, withoutPauses } from './key.ts';
 import { KeyFile } from './key-file.ts';

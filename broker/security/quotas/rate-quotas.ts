@@ -6,9 +6,9 @@
  * average rate stays within the limit.
  */
 
+import type { NoteRefusal } from '../../../network/remoting/mod.ts';
 import type { Quota, RATE_QUOTAS } from '../../../protocol/bodies/mod.ts';
 import { decodeRecords, Failure } from '../../../protocol/mod.ts';
-import type { NoteRefusal } from '../../../remoting/mod.ts';
 import type { Clock } from '../../../runtime/mod.ts';
 import type { RateLimits } from '../limits.ts';
 import type { Users } from '../users/users.ts';

@@ -3,7 +3,7 @@
  * although the access guard would ignore them anyway. The refusal tells the author about the mistake.
  * It also keeps such rules away from brokers that do not support tenants.
  */
-import { whyOutside } from '../../../access/mod.ts';
+import { whyOutside } from '../../../network/access/mod.ts';
 import {
   DEFAULT_USERS_MAX,
   type StoredUser,

@@ -5,13 +5,13 @@ import {
   findListRefusal,
   type KnownUser,
   signingKeysOf,
-} from '../../../access/mod.ts';
-import { ACCESS_KEY } from '../../../protocol/mod.ts';
+} from '../../../network/access/mod.ts';
 import {
   type ServerConnection,
   type ServerParts,
   SIGNED_PART_BYTES,
-} from '../../../remoting/mod.ts';
+} from '../../../network/remoting/mod.ts';
+import { ACCESS_KEY } from '../../../protocol/mod.ts';
 import { type Clock, FairShares } from '../../../runtime/mod.ts';
 import type { LogStore } from '../../../store/mod.ts';
 import type { BrokerConfig } from '../../config.ts';

@@ -6,7 +6,8 @@ import {
   listOf,
   ownedPartOf,
   ownsName,
-} from '../../../access/mod.ts';
+} from '../../../network/access/mod.ts';
+import type { Handlers } from '../../../network/remoting/mod.ts';
 import {
   type Grant,
   type StoredUser,
@@ -22,7 +23,6 @@ import {
   isRetryTopic,
   requireTopicName,
 } from '../../../protocol/mod.ts';
-import type { Handlers } from '../../../remoting/mod.ts';
 import type { Clock } from '../../../runtime/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
 import type { SavedTables } from '../../tables/files/metadata.ts';

@@ -2,7 +2,7 @@
  * The tenants of the cluster and the grants between them. They are stored and shared with the users
  * (ADR 59). Each tenant and each grant has a version, and the higher version wins.
  */
-import { indexOwners } from '../../../access/mod.ts';
+import { indexOwners } from '../../../network/access/mod.ts';
 import {
   type Grant,
   type TenantEntry,

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { formatPerson } from '../../../access/mod.ts';
+import { formatPerson } from '../../../network/access/mod.ts';
 import {
   brokerRequests,
   type Credentials,

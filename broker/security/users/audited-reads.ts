@@ -8,7 +8,8 @@ import {
   type ReadRanges,
   showRanges,
   widenRange,
-} from '../../../access/mod.ts';
+} from '../../../network/access/mod.ts';
+import type { ServerParts } from '../../../network/remoting/mod.ts';
 import {
   brokerRequests,
   CLIENT_ADDRESS,
@@ -18,7 +19,6 @@ import {
   splitLiteQueue,
   TOOLS_GROUP,
 } from '../../../protocol/mod.ts';
-import type { ServerParts } from '../../../remoting/mod.ts';
 import { type Address, formatAddress, type Log, type Runtime } from '../../../runtime/mod.ts';
 import type { QueueStore } from '../../../store/mod.ts';
 import type { BrokerConfig } from '../../config.ts';

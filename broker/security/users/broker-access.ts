@@ -8,8 +8,8 @@ import {
   serversOnlyAccess,
   showAccessMetrics,
   Tokens,
-} from '../../../access/mod.ts';
-import { namesInitialUser } from '../../../config/mod.ts';
+} from '../../../network/access/mod.ts';
+import type { ServerParts } from '../../../network/remoting/mod.ts';
 import {
   brokerRequests,
   CLIENT_USER,
@@ -23,7 +23,7 @@ import {
   parseProperties,
   rowsWith,
 } from '../../../protocol/mod.ts';
-import type { ServerParts } from '../../../remoting/mod.ts';
+import { namesInitialUser } from '../../../runtime/config/mod.ts';
 import type { Runtime } from '../../../runtime/mod.ts';
 import type { QueueStore, RecordStore } from '../../../store/mod.ts';
 import type { BrokerConfig } from '../../config.ts';

@@ -1,7 +1,8 @@
 /** Finds the broker groups of this cluster, so that they can share users and their usage. */
+
+import type { RemotingClient } from '../../../network/remoting/mod.ts';
 import { type ClusterInfo, clusterInfo, servingBrokers } from '../../../protocol/bodies/mod.ts';
 import { nameServerRequests } from '../../../protocol/mod.ts';
-import type { RemotingClient } from '../../../remoting/mod.ts';
 import type { Address } from '../../../runtime/mod.ts';
 
 const ANSWER_MS = 3000;

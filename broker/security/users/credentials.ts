@@ -1,5 +1,5 @@
 /** Changes what a user signs in with: its passwords, and the subjects of tokens and certificates. */
-import { isUsablePassword, isWithheld, makeUnusablePassword } from '../../../access/mod.ts';
+import { isUsablePassword, isWithheld, makeUnusablePassword } from '../../../network/access/mod.ts';
 import type { StoredUser, UserInfo } from '../../../protocol/bodies/mod.ts';
 import { Failure } from '../../../protocol/mod.ts';
 import type { Random } from '../../../runtime/mod.ts';

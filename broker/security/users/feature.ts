@@ -1,5 +1,5 @@
 /** Users and their rules, and how all broker groups come to share them. */
-import { hasRole } from '../../../access/mod.ts';
+import { hasRole } from '../../../network/access/mod.ts';
 import type { Command } from '../../../protocol/mod.ts';
 import type { Sharing } from '../../kernel/hooks.ts';
 import type { Kernel } from '../../kernel/kernel.ts';

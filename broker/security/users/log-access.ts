@@ -1,5 +1,5 @@
 /** Decides whether callers that are not brokers may copy the log, which holds the users' passwords. */
-import { namesInitialUser } from '../../../config/mod.ts';
+import { namesInitialUser } from '../../../runtime/config/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
 import type { Users } from './users.ts';
 

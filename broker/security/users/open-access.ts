@@ -1,6 +1,6 @@
 /** What a broker without authentication still checks, because proxies rely on its users. */
-import { hasRole, type RemotingGuard } from '../../../access/mod.ts';
-import { namesInitialUser } from '../../../config/mod.ts';
+import { hasRole, type RemotingGuard } from '../../../network/access/mod.ts';
+import type { ServerParts } from '../../../network/remoting/mod.ts';
 import {
   brokerRequests,
   CLIENT_USER,
@@ -8,7 +8,7 @@ import {
   Failure,
   type RequestRow,
 } from '../../../protocol/mod.ts';
-import type { ServerParts } from '../../../remoting/mod.ts';
+import { namesInitialUser } from '../../../runtime/config/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
 import { logAccessOf } from './log-access.ts';
 import type { Users } from './users.ts';

@@ -10,7 +10,7 @@ import {
   isOpenToAll,
   ownedPartOf,
   topicNeed,
-} from '../../../access/mod.ts';
+} from '../../../network/access/mod.ts';
 import {
   brokerRequests,
   PROPERTY,

@@ -1,13 +1,13 @@
 /** Brokers of a secured group lose the lines about authentication, and keep the servers' user. */
 import { expect, test } from 'vitest';
+import { RemotingClient, signing } from '../../../network/remoting/mod.ts';
 import { brokerRequests, responseCodes } from '../../../protocol/mod.ts';
-import { RemotingClient, signing } from '../../../remoting/mod.ts';
 import { sleep } from '../../../runtime/mod.ts';
-import { Cluster, ONE_CONTROLLER } from '../../../simulation/life/cluster.ts';
-import { GroupClient } from '../../../simulation/life/group-client.ts';
-import { type ModeName, replicatedModes } from '../../../simulation/life/modes.ts';
-import type { Host } from '../../../simulation/mod.ts';
-import { seeds } from '../../../simulation/seeds.ts';
+import { Cluster, ONE_CONTROLLER } from '../../../test/simulation/life/cluster.ts';
+import { GroupClient } from '../../../test/simulation/life/group-client.ts';
+import { type ModeName, replicatedModes } from '../../../test/simulation/life/modes.ts';
+import type { Host } from '../../../test/simulation/mod.ts';
+import { seeds } from '../../../test/simulation/seeds.ts';
 
 const ADMIN = { accessKey: 'admin', secretKey: 'of-admin' };
 const SECURED = [

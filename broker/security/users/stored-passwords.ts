@@ -9,7 +9,7 @@
  * characters. When it merges equal versions, the text that sorts first wins. So the `!` stays, and a
  * real password replaces the encrypted text.
  */
-import { isWithheld, makeWithheldPassword } from '../../../access/mod.ts';
+import { isWithheld, makeWithheldPassword } from '../../../network/access/mod.ts';
 import type { StoredUser, UserState } from '../../../protocol/bodies/mod.ts';
 import { type Runtime, SampledWarning } from '../../../runtime/mod.ts';
 import {

@@ -9,8 +9,8 @@ import {
   resourceOf,
   rulesOf,
   whyNoIssuer,
-} from '../../../access/mod.ts';
-import { namesInitialUser } from '../../../config/mod.ts';
+} from '../../../network/access/mod.ts';
+import type { Handlers } from '../../../network/remoting/mod.ts';
 import {
   type AclInfo,
   aclInfo,
@@ -33,7 +33,7 @@ import {
   isTextSignedWith,
   type RequestHeader,
 } from '../../../protocol/mod.ts';
-import type { Handlers } from '../../../remoting/mod.ts';
+import { namesInitialUser } from '../../../runtime/config/mod.ts';
 import type { Disk } from '../../../runtime/mod.ts';
 import { type Clock, type Random } from '../../../runtime/mod.ts';
 import type { BrokerConfig } from '../../config.ts';

@@ -1,9 +1,9 @@
 /** The sharing of users in a cluster that is so large that each group asks only its neighbours. */
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { replaceFile } from '../../../runtime/mod.ts';
-import { STORE } from '../../../simulation/clusters/servers.ts';
 import type { ClosedCluster } from '../../../test/fakes/closed-cluster.ts';
 import { withClosedCluster } from '../../../test/fakes/closed-cluster.ts';
+import { STORE } from '../../../test/simulation/clusters/servers.ts';
 import { UserSharing } from './user-sharing.ts';
 
 const GROUPS = 20;

@@ -5,6 +5,8 @@
  *
  * In a large cluster a group asks only its neighbours, which pass on what they have fetched (ADR 77).
  */
+
+import { RemoteRefusal } from '../../../network/remoting/mod.ts';
 import { type UserChanges, type UserState, userChanges } from '../../../protocol/bodies/mod.ts';
 import {
   brokerRequests,
@@ -13,7 +15,6 @@ import {
   NEAREST_NEIGHBOURS,
   type RequestHeader,
 } from '../../../protocol/mod.ts';
-import { RemoteRefusal } from '../../../remoting/mod.ts';
 import { DiskError, NetworkError, type Runtime, type Timer } from '../../../runtime/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
 import type { SavedTables } from '../../tables/files/metadata.ts';

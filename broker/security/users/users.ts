@@ -7,8 +7,7 @@ import {
   type KnownUser,
   mayReadPasswords,
   passwordsOf,
-} from '../../../access/mod.ts';
-import { namesInitialUser } from '../../../config/mod.ts';
+} from '../../../network/access/mod.ts';
 import {
   type KnownGroup,
   knownGroup,
@@ -28,6 +27,7 @@ import {
   isSignedWith,
   roleCredentials,
 } from '../../../protocol/mod.ts';
+import { namesInitialUser } from '../../../runtime/config/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
 import { UsersTable } from '../../tables/files/users-table.ts';
 import { NO_KEY } from '../keys/key.ts';

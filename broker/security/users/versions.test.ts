@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { ConfiguredUsers } from '../../../access/mod.ts';
+import type { ConfiguredUsers } from '../../../network/access/mod.ts';
 import type { StoredUser, UserState } from '../../../protocol/bodies/mod.ts';
 import { KeyFile } from '../keys/key-file.ts';
 import { PasswordKeys } from '../keys/password-keys.ts';

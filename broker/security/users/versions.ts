@@ -5,7 +5,7 @@
  * version, and the higher version wins. A version without a value means that the part was removed. A
  * part without a version was stored by an older broker or without authentication, and is not shared.
  */
-import { isWithheld } from '../../../access/mod.ts';
+import { isWithheld } from '../../../network/access/mod.ts';
 import {
   type PolicyEntry,
   type StoredUser,

@@ -2,10 +2,10 @@
 import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { decodeRecords, SCHEDULE_TOPIC } from '../../../protocol/mod.ts';
-import { GroupClient } from '../../../simulation/life/group-client.ts';
-import { Simulation } from '../../../simulation/mod.ts';
 import { brokerConfig, STORE } from '../../../test/fakes/broker-world.ts';
 import { byLevel } from '../../../test/levels/level.ts';
+import { GroupClient } from '../../../test/simulation/life/group-client.ts';
+import { Simulation } from '../../../test/simulation/mod.ts';
 import { type Broker, startBroker } from '../../mod.ts';
 import { DelayService } from './delayed-queue.ts';
 

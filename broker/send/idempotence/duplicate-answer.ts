@@ -1,4 +1,6 @@
 /** Gives the sender of a duplicate the answer of the first send. */
+
+import type { ServerConnection } from '../../../network/remoting/mod.ts';
 import {
   type Command,
   type DecodedRecord,
@@ -7,7 +9,6 @@ import {
   type Properties,
   parseProperties,
 } from '../../../protocol/mod.ts';
-import type { ServerConnection } from '../../../remoting/mod.ts';
 import type { Intake } from '../../storing/intake.ts';
 import type { SendAnswer } from '../../storing/send-answer.ts';
 import { hasOffsets, logicalOffset } from '../../tables/topics/logical-queue.ts';

@@ -2,13 +2,13 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { decodeRecords, encodeBatch, formatProperties } from '../../../protocol/mod.ts';
 import { sleep } from '../../../runtime/mod.ts';
-import { topicOf } from '../../../simulation/life/group-client.ts';
 import {
   type BrokerWorld,
   pullHeader,
   sendHeader,
   withBroker,
 } from '../../../test/fakes/broker-world.ts';
+import { topicOf } from '../../../test/simulation/life/group-client.ts';
 
 const WINDOW_MS = 60_000;
 const QUEUES = 2;

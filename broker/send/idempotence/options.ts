@@ -1,5 +1,5 @@
 /** The option about messages that are sent again. */
-import { integer } from '../../../config/mod.ts';
+import { integer } from '../../../runtime/config/mod.ts';
 
 export const idempotence = {
   idempotenceWindow: integer({

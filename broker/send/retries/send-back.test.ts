@@ -5,7 +5,6 @@ import { expect, test } from 'vitest';
 import { brokerStats } from '../../../protocol/bodies/mod.ts';
 import { decodeRecords, parseProperties } from '../../../protocol/mod.ts';
 import { sleep } from '../../../runtime/mod.ts';
-import { topicOf } from '../../../simulation/life/group-client.ts';
 import {
   BROKER_AT,
   type BrokerWorld,
@@ -13,6 +12,7 @@ import {
   sendHeader,
   withBroker,
 } from '../../../test/fakes/broker-world.ts';
+import { topicOf } from '../../../test/simulation/life/group-client.ts';
 
 const body = Buffer.from('hello');
 /** The language code in the header. */

@@ -4,6 +4,7 @@
  * goes to the group's dead letters. The consumer then continues as if it had consumed the message.
  */
 
+import type { Answer, Handlers, Request } from '../../../network/remoting/mod.ts';
 import type { SubscriptionGroupConfig } from '../../../protocol/bodies/mod.ts';
 import {
   type brokerRequests,
@@ -22,7 +23,6 @@ import {
   retryTopic,
   UNIT_SUBSCRIPTION,
 } from '../../../protocol/mod.ts';
-import type { Answer, Handlers, Request } from '../../../remoting/mod.ts';
 import type { Random } from '../../../runtime/mod.ts';
 import type { RecordStore } from '../../../store/mod.ts';
 import type { DeliveryCounts } from '../../clients/delivery-counts.ts';

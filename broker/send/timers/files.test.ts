@@ -2,7 +2,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Runtime } from '../../../runtime/mod.ts';
-import { Simulation } from '../../../simulation/mod.ts';
+import { Simulation } from '../../../test/simulation/mod.ts';
 import { DueMessages } from './due-messages.ts';
 import { decode, encodeJavaPart, TimerCheck } from './timer-check.ts';
 import { FLAG, TimerLog, type Unit } from './timer-log.ts';

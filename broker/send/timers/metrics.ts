@@ -1,5 +1,5 @@
 /** The metrics of timed messages. */
-import { counter, gauge, histogram } from '../../../metrics/mod.ts';
+import { counter, gauge, histogram } from '../../../runtime/metrics/mod.ts';
 
 const storage = ['storage_type', 'storage_medium'] as const;
 const timed = [...storage, 'topic'] as const;

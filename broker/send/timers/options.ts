@@ -1,5 +1,5 @@
 /** The options about messages with a delivery time. */
-import { bytes, flag, integer } from '../../../config/mod.ts';
+import { bytes, flag, integer } from '../../../runtime/config/mod.ts';
 
 const INT_MAX = 2 ** 31 - 1;
 const MiB = 1024 * 1024;

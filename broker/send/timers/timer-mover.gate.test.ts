@@ -1,10 +1,10 @@
 /** A waiting message neither keeps a small disk full, nor gets lost or doubled when it moves. */
 import { expect, test } from 'vitest';
 import { decodeRecords, TIMER_TOPIC } from '../../../protocol/mod.ts';
-import { ONE_CONTROLLER } from '../../../simulation/life/cluster.ts';
 import { pullHeader, sendHeader } from '../../../test/fakes/broker-world.ts';
 import { Group } from '../../../test/fakes/group-world.ts';
 import { SmallDisk } from '../../../test/fakes/small-disk.ts';
+import { ONE_CONTROLLER } from '../../../test/simulation/life/cluster.ts';
 
 const DELAY_MS = 1_800_000;
 const LATER = `TIMER_DELAY_MS\u0001${DELAY_MS}\u0002`;

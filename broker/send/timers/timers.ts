@@ -8,8 +8,9 @@
  * A slave reads the timer topic too, and learns from its master what is delivered. So it can continue
  * at once when it becomes master.
  */
-import type { HistogramSeries } from '../../../metrics/mod.ts';
+
 import { TIMER_TOPIC } from '../../../protocol/mod.ts';
+import type { HistogramSeries } from '../../../runtime/metrics/mod.ts';
 import { continueSoon, DiskError, type Runtime, sleep, type Timer } from '../../../runtime/mod.ts';
 import type { QueueStore } from '../../../store/mod.ts';
 import type { BrokerConfig } from '../../config.ts';

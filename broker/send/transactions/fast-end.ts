@@ -3,7 +3,7 @@
  * header faster. Requests that must be refused are left to `handlers.ts`.
  */
 
-import type { HistogramSeries } from '../../../metrics/mod.ts';
+import { type FastHandler, refusalOf, requestSeries } from '../../../network/remoting/mod.ts';
 import {
   ACCESS_FIELDS,
   type HeaderScan,
@@ -11,7 +11,7 @@ import {
   ONEWAY_FLAG,
   responseCodes,
 } from '../../../protocol/mod.ts';
-import { type FastHandler, refusalOf, requestSeries } from '../../../remoting/mod.ts';
+import type { HistogramSeries } from '../../../runtime/metrics/mod.ts';
 import type { BrokerMeter } from '../../metrics.ts';
 import { MessageReader } from '../../storing/message-reader.ts';
 import { type EndParts, endTransaction } from './handlers.ts';

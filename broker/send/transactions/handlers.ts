@@ -2,6 +2,8 @@
  * END_TRANSACTION: a producer commits or rolls back a half message.
  * RESUME_CHECK_HALF_MESSAGE: restarts the checks of a half message, even if it was given up.
  */
+
+import { type Handlers, NO_ANSWER, type Request } from '../../../network/remoting/mod.ts';
 import {
   type brokerRequests,
   type DecodedRecord,
@@ -13,7 +15,6 @@ import {
   parseOffsetMessageId,
   UNDECIDED_TOPICS,
 } from '../../../protocol/mod.ts';
-import { type Handlers, NO_ANSWER, type Request } from '../../../remoting/mod.ts';
 import type { Clock } from '../../../runtime/mod.ts';
 import type { RecordStore } from '../../../store/mod.ts';
 import { namesOtherMessage } from '../../clients/lost-offsets/lost-offsets.ts';

@@ -1,5 +1,5 @@
 /** The metrics of transactions. */
-import { counter, gauge, histogram } from '../../../metrics/mod.ts';
+import { counter, gauge, histogram } from '../../../runtime/metrics/mod.ts';
 
 export const transactionMetrics = {
   rocketmq_half_messages: gauge('Messages of open transactions.', ['topic']),

@@ -1,5 +1,5 @@
 /** The options about transactions. */
-import { flag, integer } from '../../../config/mod.ts';
+import { flag, integer } from '../../../runtime/config/mod.ts';
 
 const INT_MAX = 2 ** 31 - 1;
 

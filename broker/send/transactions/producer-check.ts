@@ -4,6 +4,7 @@
  * Each check carries its whole message, so checks go out only as fast as producers read them.
  */
 
+import type { ServerConnection } from '../../../network/remoting/mod.ts';
 import {
   clientRequests,
   type DecodedRecord,
@@ -14,7 +15,6 @@ import {
   parseIp,
   parseProperties,
 } from '../../../protocol/mod.ts';
-import type { ServerConnection } from '../../../remoting/mod.ts';
 import type { Clock, Random } from '../../../runtime/mod.ts';
 import type { Member } from '../../clients/consumers.ts';
 import type { Producers } from '../../clients/producers.ts';

@@ -8,6 +8,7 @@
  * The first decision counts. A later one succeeds only if it agrees with what has happened.
  */
 
+import type { NoteRefusal } from '../../../network/remoting/mod.ts';
 import {
   crc32,
   type DecodedRecord,
@@ -18,7 +19,6 @@ import {
   PropertyList,
   SYS_FLAG,
 } from '../../../protocol/mod.ts';
-import type { NoteRefusal } from '../../../remoting/mod.ts';
 import {
   type Clock,
   changeState,

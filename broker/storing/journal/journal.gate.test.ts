@@ -1,6 +1,7 @@
 /** The journal between a configured master and its slave, on simulated hosts. */
 
 import { expect, test } from 'vitest';
+import { RemotingClient } from '../../../network/remoting/mod.ts';
 import {
   subscriptionGroupConfig,
   subscriptionGroupTable,
@@ -8,15 +9,14 @@ import {
 } from '../../../protocol/bodies/mod.ts';
 import type { brokerRequests } from '../../../protocol/mod.ts';
 import { METADATA_JOURNAL_TOPIC, responseCodes } from '../../../protocol/mod.ts';
-import { RemotingClient } from '../../../remoting/mod.ts';
 import { assert, readBytes, readText, replaceFile } from '../../../runtime/mod.ts';
-import { SMALL_FILES } from '../../../simulation/clusters/servers.ts';
-import { SimulatedCluster } from '../../../simulation/clusters/simulated-cluster.ts';
-import { singleBroker } from '../../../simulation/clusters/specs.ts';
-import { topicOf } from '../../../simulation/life/group-client.ts';
-import { type Host } from '../../../simulation/mod.ts';
 import { type Settings } from '../../../test/cluster/spec.ts';
 import { looseRequestOf } from '../../../test/fakes/broker-world.ts';
+import { SMALL_FILES } from '../../../test/simulation/clusters/servers.ts';
+import { SimulatedCluster } from '../../../test/simulation/clusters/simulated-cluster.ts';
+import { singleBroker } from '../../../test/simulation/clusters/specs.ts';
+import { topicOf } from '../../../test/simulation/life/group-client.ts';
+import { type Host } from '../../../test/simulation/mod.ts';
 import { Epochs } from '../../replication/epochs.ts';
 
 const settings = [

@@ -2,10 +2,10 @@
 import { expect, test, vi } from 'vitest';
 import { decodeRecords, HALF_TOPIC, SYS_FLAG } from '../../../protocol/mod.ts';
 import { assert, changeState } from '../../../runtime/mod.ts';
-import type { Host } from '../../../simulation/mod.ts';
 import { MessageStore } from '../../../store/mod.ts';
 import { Group } from '../../../test/fakes/group-world.ts';
 import { replace } from '../../../test/planted-defects.ts';
+import type { Host } from '../../../test/simulation/mod.ts';
 import { findLastRecord, Journal } from '../../consume/pop/journal.ts';
 import { PopService } from '../../consume/pop/pop-service.ts';
 import { HalfMessages } from '../../send/transactions/half-messages.ts';

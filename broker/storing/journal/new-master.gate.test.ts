@@ -1,14 +1,14 @@
 /** What a change of master does to the tables, if the journal is damaged or a log is cut. */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { RemotingClient } from '../../../network/remoting/mod.ts';
 import { controllerRequests } from '../../../protocol/mod.ts';
-import { RemotingClient } from '../../../remoting/mod.ts';
-import { STORE } from '../../../simulation/clusters/servers.ts';
-import { ASYNC, GROUP } from '../../../simulation/life/cluster.ts';
-import type { Host } from '../../../simulation/mod.ts';
 import { Group } from '../../../test/fakes/group-world.ts';
 import { byLevel, firstSeed } from '../../../test/levels/level.ts';
 import { replace } from '../../../test/planted-defects.ts';
+import { STORE } from '../../../test/simulation/clusters/servers.ts';
+import { ASYNC, GROUP } from '../../../test/simulation/life/cluster.ts';
+import type { Host } from '../../../test/simulation/mod.ts';
 import { MetadataJournal } from './journal.ts';
 
 const NAMES = ['made-first', 'made-second', 'made-last'] as const;

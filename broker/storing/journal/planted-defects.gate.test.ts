@@ -1,9 +1,9 @@
 /** Each model of the whole-life simulation finds a defect that is put into the broker. */
 import { expect, test } from 'vitest';
-import type { FaultName } from '../../../simulation/life/faults/faults.ts';
-import { liveWholeLife } from '../../../simulation/life/life.ts';
 import { MessageStore } from '../../../store/mod.ts';
 import { replace } from '../../../test/planted-defects.ts';
+import type { FaultName } from '../../../test/simulation/life/faults/faults.ts';
+import { liveWholeLife } from '../../../test/simulation/life/life.ts';
 import { DelayProgress } from '../../send/delays/delay-progress.ts';
 import { QueueLocks } from '../../tables/groups/queue-locks.ts';
 import { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';

@@ -2,9 +2,9 @@
 import { expect, test } from 'vitest';
 import { responseCodes } from '../../../protocol/mod.ts';
 import { readBytes, replaceFile } from '../../../runtime/mod.ts';
-import { ONE_CONTROLLER } from '../../../simulation/life/cluster.ts';
 import { Group } from '../../../test/fakes/group-world.ts';
 import { replace } from '../../../test/planted-defects.ts';
+import { ONE_CONTROLLER } from '../../../test/simulation/life/cluster.ts';
 import { SubscriptionGroups } from '../../tables/groups/subscription-groups.ts';
 import { MetadataJournal } from './journal.ts';
 import { QueueChanges } from './queue-changes.ts';

@@ -4,8 +4,9 @@
  *
  * Bound: `WAITING_MAX` bodies. Further requests of clients are refused.
  */
+
+import type { NoteRefusal } from '../../../network/remoting/mod.ts';
 import { Failure } from '../../../protocol/mod.ts';
-import type { NoteRefusal } from '../../../remoting/mod.ts';
 import { assert, type Clock, DiskError } from '../../../runtime/mod.ts';
 
 /** Limited because each waiting body holds a snapshot of its table, about a mebibyte. */

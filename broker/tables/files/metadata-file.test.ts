@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { kvTable } from '../../../protocol/bodies/mod.ts';
 import { readText, replaceFile } from '../../../runtime/mod.ts';
-import { Simulation } from '../../../simulation/mod.ts';
+import { Simulation } from '../../../test/simulation/mod.ts';
 import { MetadataFile } from './metadata-file.ts';
 import { TableFile } from './table-file.ts';
 

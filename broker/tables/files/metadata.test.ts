@@ -11,8 +11,8 @@ import {
   topicConfigTable,
 } from '../../../protocol/bodies/mod.ts';
 import { type Disk, DiskError, type Runtime, sleep } from '../../../runtime/mod.ts';
-import { Simulation, simulated } from '../../../simulation/mod.ts';
 import { brokerConfig, STORE, sendHeader, withBroker } from '../../../test/fakes/broker-world.ts';
+import { Simulation, simulated } from '../../../test/simulation/mod.ts';
 import { startBroker } from '../../mod.ts';
 import { newTopic } from '../topics/topic-config.ts';
 import { MetadataFile } from './metadata-file.ts';

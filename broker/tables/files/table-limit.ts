@@ -5,8 +5,8 @@
  * to entries that the broker must add for either of those.
  */
 
+import type { NoteRefusal } from '../../../network/remoting/mod.ts';
 import { Failure } from '../../../protocol/mod.ts';
-import type { NoteRefusal } from '../../../remoting/mod.ts';
 import type { Clock } from '../../../runtime/mod.ts';
 import { HEAP_IS_FULL, type HeapGuard } from './heap-guard.ts';
 

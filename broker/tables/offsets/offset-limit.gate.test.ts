@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { sleep } from '../../../runtime/mod.ts';
-import { topicOf } from '../../../simulation/life/group-client.ts';
 import {
   type BrokerWorld,
   pullHeader,
   sendHeader,
   withBroker,
 } from '../../../test/fakes/broker-world.ts';
+import { topicOf } from '../../../test/simulation/life/group-client.ts';
 
 const POP = { queueId: -1, maxMsgNums: 1, invisibleTime: 30_000, pollTime: 0, initMode: 0 };
 

@@ -8,13 +8,13 @@ import {
   subscriptionGroupConfig,
 } from '../../../protocol/bodies/mod.ts';
 import { sleep } from '../../../runtime/mod.ts';
-import { topicOf } from '../../../simulation/life/group-client.ts';
 import {
   type BrokerWorld,
   pullHeader,
   sendHeader,
   withBroker,
 } from '../../../test/fakes/broker-world.ts';
+import { topicOf } from '../../../test/simulation/life/group-client.ts';
 import { ConsumerOffsets } from './consumer-offsets.ts';
 
 const queue = { consumerGroup: 'consumers', topic: 'orders', queueId: 0 };

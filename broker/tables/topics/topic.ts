@@ -4,7 +4,6 @@
  * to the object instead of the name.
  */
 
-import type { HistogramSeries } from '../../../metrics/mod.ts';
 import type { Quota, TopicConfig, TopicQueueMappingDetail } from '../../../protocol/bodies/mod.ts';
 import {
   isDerivedTopic,
@@ -12,6 +11,7 @@ import {
   isOpenToProducers,
   unpooledBytes,
 } from '../../../protocol/mod.ts';
+import type { HistogramSeries } from '../../../runtime/metrics/mod.ts';
 import { AssertionError } from '../../../runtime/mod.ts';
 import type { CleanupRule, StoredTopic } from '../../../store/mod.ts';
 import { cleanupOf, findConflict, IDEMPOTENT, liteExpirationOf, quotaOf } from './attributes.ts';

@@ -6,7 +6,6 @@ import {
   topicList,
   topicStatsTable,
 } from '../../../protocol/bodies/mod.ts';
-import { topicOf } from '../../../simulation/life/group-client.ts';
 import type { StoredTopic } from '../../../store/mod.ts';
 import {
   type BrokerWorld,
@@ -14,6 +13,7 @@ import {
   sendHeader,
   withBroker,
 } from '../../../test/fakes/broker-world.ts';
+import { topicOf } from '../../../test/simulation/life/group-client.ts';
 import { changeAttributes, parseAttributes } from './attributes.ts';
 import { newTopic } from './topic-config.ts';
 import { Topics } from './topics.ts';

@@ -1,7 +1,7 @@
 /** `gantry admin consume`: prints the messages of a topic as they arrive. */
 
 import * as admin from '../../../admin/mod.ts';
-import { CommandError } from '../../../command/mod.ts';
+import { CommandError } from '../../../runtime/command/mod.ts';
 import { RowStream } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';

@@ -2,7 +2,7 @@
 
 import * as admin from '../../../admin/mod.ts';
 import type { StartFrom } from '../../../client/mod.ts';
-import { CommandError } from '../../../command/mod.ts';
+import { CommandError } from '../../../runtime/command/mod.ts';
 import { DEFAULT_ROWS, rowsText } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';

@@ -1,7 +1,7 @@
 /** `gantry admin message redeliver`. */
 
 import * as admin from '../../../admin/mod.ts';
-import { CommandError } from '../../../command/mod.ts';
+import { CommandError } from '../../../runtime/command/mod.ts';
 import { showText } from '../../../runtime/mod.ts';
 import { jsonText } from '../../table.ts';
 import { withConnection } from '../connection.ts';

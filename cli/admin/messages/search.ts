@@ -2,7 +2,7 @@
 import { writeFile } from 'node:fs/promises';
 import * as admin from '../../../admin/mod.ts';
 import type { PageQuery, ReceivedMessage } from '../../../client/mod.ts';
-import { CommandError } from '../../../command/mod.ts';
+import { CommandError } from '../../../runtime/command/mod.ts';
 import { jsonText, RowStream, rowsText, table } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';

@@ -1,7 +1,6 @@
 import { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { SENDS } from '../../../simulation/clusters/tap.ts';
 import {
   HASTY_FLUSH,
   slowDown,
@@ -9,6 +8,7 @@ import {
   withTopic,
 } from '../../../test/fakes/client/topic-t.ts';
 import { FakeInvocation } from '../../../test/fakes/invocation.ts';
+import { SENDS } from '../../../test/simulation/clusters/tap.ts';
 import { explained } from '../error-advice.ts';
 import { readBody, send } from './send.ts';
 

@@ -5,7 +5,7 @@ import type { Readable } from 'node:stream';
 import * as admin from '../../../admin/mod.ts';
 import type { Columns } from '../../../admin/operations/mod.ts';
 import type { SendResult } from '../../../client/mod.ts';
-import { CommandError } from '../../../command/mod.ts';
+import { CommandError } from '../../../runtime/command/mod.ts';
 import { RowStream } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';

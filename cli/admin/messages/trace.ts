@@ -2,8 +2,8 @@
 
 import * as admin from '../../../admin/mod.ts';
 import type { Columns } from '../../../admin/operations/mod.ts';
-import { CommandError } from '../../../command/mod.ts';
 import { TRACE_TOPIC } from '../../../protocol/mod.ts';
+import { CommandError } from '../../../runtime/command/mod.ts';
 import { showText } from '../../../runtime/mod.ts';
 import { rowsText } from '../../table.ts';
 import { withConnection } from '../connection.ts';

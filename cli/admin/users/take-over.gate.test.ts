@@ -1,13 +1,13 @@
 import { statSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { CommandError } from '../../../command/mod.ts';
-import { NAME_SERVER } from '../../../simulation/clusters/specs.ts';
+import { CommandError } from '../../../runtime/command/mod.ts';
 import { ADMIN, SERVERS } from '../../../test/cluster/spec.ts';
 import { withAdminWorld } from '../../../test/fakes/admin-world.ts';
 import { withClosedCluster } from '../../../test/fakes/closed-cluster.ts';
 import { FakeInvocation } from '../../../test/fakes/invocation.ts';
 import { runCommand } from '../../../test/fakes/operation-commands.ts';
 import { Scratch } from '../../../test/processes/scratch.ts';
+import { NAME_SERVER } from '../../../test/simulation/clusters/specs.ts';
 import { exportUsers, importUsers } from './take-over.ts';
 import { showRules, showUsers } from './users.ts';
 

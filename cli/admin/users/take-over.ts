@@ -2,8 +2,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import * as admin from '../../../admin/mod.ts';
 import type { Columns } from '../../../admin/operations/mod.ts';
-import { CommandError } from '../../../command/mod.ts';
 import { userTable } from '../../../protocol/bodies/mod.ts';
+import { CommandError } from '../../../runtime/command/mod.ts';
 import { NetworkError } from '../../../runtime/mod.ts';
 import { rowsText } from '../../table.ts';
 import type { Consent } from '../command-table.ts';

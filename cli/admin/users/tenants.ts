@@ -1,8 +1,8 @@
 /** `gantry admin tenant …`. */
 import * as admin from '../../../admin/mod.ts';
 import type { Columns } from '../../../admin/operations/mod.ts';
-import { CommandError } from '../../../command/mod.ts';
 import { DEFAULT_USERS_MAX, type Grant, TENANT_LIMIT_NAMES } from '../../../protocol/bodies/mod.ts';
+import { CommandError } from '../../../runtime/command/mod.ts';
 import { jsonText, rowsText } from '../../table.ts';
 import { namedLimit, oneMore, wholeNumber } from '../arguments.ts';
 import {

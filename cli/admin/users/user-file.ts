@@ -5,10 +5,10 @@
 
 import { visit } from 'yaml';
 import { type FoundUsers, usersOfPlainAcl } from '../../../admin/mod.ts';
-import { CommandError } from '../../../command/mod.ts';
-import { describeYamlError, parseYaml } from '../../../config/yaml/mod.ts';
 import { userTable } from '../../../protocol/bodies/mod.ts';
 import { Failure } from '../../../protocol/mod.ts';
+import { CommandError } from '../../../runtime/command/mod.ts';
+import { describeYamlError, parseYaml } from '../../../runtime/config/yaml/mod.ts';
 import { decodeFile, findMisreadLine } from '../../../runtime/mod.ts';
 
 export function usersInFile(file: string, bytes: Uint8Array): FoundUsers {

@@ -1,4 +1,6 @@
 /** Queries to one broker about one group and its clients. None of them creates the group. */
+
+import { RemoteRefusal } from '../../../network/remoting/mod.ts';
 import type {
   CanaryState,
   ConsumeResult,
@@ -6,7 +8,6 @@ import type {
   RemovedUnread,
 } from '../../../protocol/bodies/mod.ts';
 import { PERMISSION } from '../../../protocol/mod.ts';
-import { RemoteRefusal } from '../../../remoting/mod.ts';
 import type { ReceivedMessage } from '../../messages/message.ts';
 import type { ConsumerProgress } from '../admin-answers.ts';
 import type { GroupConfig } from '../group-config.ts';

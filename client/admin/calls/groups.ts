@@ -1,6 +1,7 @@
 /** The consumer groups of one broker: their settings, members and offsets. */
+
+import { type CallOptions, RemoteRefusal } from '../../../network/remoting/mod.ts';
 import { halvesOf } from '../../../protocol/mod.ts';
-import { type CallOptions, RemoteRefusal } from '../../../remoting/mod.ts';
 import { type GroupConfig, groupRequest } from '../group-config.ts';
 import type { Server } from '../server.ts';
 import { readGroups, readOffsets } from '../tables.ts';

@@ -1,4 +1,6 @@
 /** Reads the queues of one broker. Messages that are read here do not count as consumed. */
+
+import { type CallOptions, RemoteRefusal } from '../../../network/remoting/mod.ts';
 import {
   brokerRequests,
   Failure,
@@ -8,7 +10,6 @@ import {
   SYS_FLAG,
   TOOLS_GROUP,
 } from '../../../protocol/mod.ts';
-import { type CallOptions, RemoteRefusal } from '../../../remoting/mod.ts';
 import type { MessageQueue, ReceivedMessage } from '../../messages/message.ts';
 import { inspectMessages } from '../../messages/message-decoding.ts';
 import type { Server } from '../server.ts';

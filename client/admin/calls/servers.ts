@@ -1,7 +1,8 @@
 /** Requests about the state and settings of brokers, name servers and controllers, and elections. */
+
+import type { CallOptions } from '../../../network/remoting/mod.ts';
 import type { BrokerReplicas, ForcedElection } from '../../../protocol/bodies/mod.ts';
 import type { controllerRequests, RequestHeader } from '../../../protocol/mod.ts';
-import type { CallOptions } from '../../../remoting/mod.ts';
 import { brokerOf } from '../../session/route.ts';
 import type { ClusterInfo } from '../admin-answers.ts';
 import type { Server } from '../server.ts';

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { gunzipSync } from 'node:zlib';
 import { beforeEach, expect, test } from 'vitest';
-import { fitsHash } from '../../../config/mod.ts';
 import { type ClusterStatus, parseRoleFile } from '../../../manifest/mod.ts';
+import { fitsHash } from '../../../runtime/config/mod.ts';
 import { KubeContext } from '../../../test/fakes/operator/kube-context.ts';
 import { KubeError, type KubeObject, type Resource, resources } from '../../kube/mod.ts';
 import { clusterReconciler } from '../reconciler.ts';

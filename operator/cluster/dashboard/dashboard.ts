@@ -3,7 +3,6 @@
  * is not a component: nothing waits for it, and only `status.dashboard` shows its failures.
  */
 import { createHash } from 'node:crypto';
-import { hashPassword } from '../../../config/mod.ts';
 import {
   type ClusterStatus,
   DASHBOARD_PORT,
@@ -18,6 +17,7 @@ import {
   publicUrlOf,
   type RocketMQCluster,
 } from '../../../manifest/mod.ts';
+import { hashPassword } from '../../../runtime/config/mod.ts';
 import {
   type Context,
   isBug,

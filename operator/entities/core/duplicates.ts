@@ -1,6 +1,7 @@
 /** Finds objects that describe the same topic or group, and objects of the same cluster. Pure. */
-import { ownsName } from '../../../access/mod.ts';
+
 import type { ClusterStatus, GroupStatus } from '../../../manifest/mod.ts';
+import { ownsName } from '../../../network/access/mod.ts';
 import {
   type Caches,
   controllerOf,

@@ -6,8 +6,9 @@
  * Prefixes and grants are read from the brokers, because brokers know a tenant even if its Tenant
  * object is missing or not cached. While no broker answers, nothing is changed or deleted.
  */
-import { describeBounds, ownsName, withinTenant } from '../../../access/mod.ts';
+
 import type { TenantInfo } from '../../../client/mod.ts';
+import { describeBounds, ownsName, withinTenant } from '../../../network/access/mod.ts';
 import type { Context, Stall } from '../../kube/mod.ts';
 import type { ClusterView, GroupPlace } from './cluster-view.ts';
 import {

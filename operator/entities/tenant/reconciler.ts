@@ -1,5 +1,5 @@
 /** `Tenant`: the same prefixes, limits and grants on every broker group of its cluster. */
-import { ownsName } from '../../../access/mod.ts';
+
 import type { Grant } from '../../../client/mod.ts';
 import {
   finalizers,
@@ -8,6 +8,7 @@ import {
   type Topic,
   tenantName,
 } from '../../../manifest/mod.ts';
+import { ownsName } from '../../../network/access/mod.ts';
 import { assert } from '../../../runtime/mod.ts';
 import {
   type Context,

@@ -1,7 +1,8 @@
 /** Applies the grants that a `Topic` lists. They end with the object, even if the topic stays. */
-import { ownsName } from '../../../access/mod.ts';
+
 import type { Grant } from '../../../client/mod.ts';
 import { type Topic, topicName } from '../../../manifest/mod.ts';
+import { ownsName } from '../../../network/access/mod.ts';
 import type { Context } from '../../kube/mod.ts';
 import type { EntityPlan } from '../core/actions.ts';
 import { type GrantResults, NO_GRANTS, syncGrants } from '../core/grants.ts';

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { findRule, type Need, ownsName, rulesOf, topicNeed } from '../../../access/mod.ts';
 import type { PolicyEntry } from '../../../client/mod.ts';
+import { findRule, type Need, ownsName, rulesOf, topicNeed } from '../../../network/access/mod.ts';
 import { NO_SCOPE } from '../core/scope.ts';
 import { boundedRules } from './bounded-rules.ts';
 

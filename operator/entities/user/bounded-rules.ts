@@ -4,8 +4,15 @@
  * Brokers confine only users that belong to a tenant. For any other user, this file drops the rules
  * that give access to a tenant, and adds denials for the tenant's names to wildcard rules.
  */
-import { findRule, ownsName, rulesOf, startsOfNames, whyOutside } from '../../../access/mod.ts';
+
 import type { PolicyEntry, StoredUser, TenantInfo } from '../../../client/mod.ts';
+import {
+  findRule,
+  ownsName,
+  rulesOf,
+  startsOfNames,
+  whyOutside,
+} from '../../../network/access/mod.ts';
 import type { KnownTenant, Scope } from '../core/scope.ts';
 
 export interface BoundedRules {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { type Runtime, sleep } from '../../../runtime/mod.ts';
-import { simulated } from '../../../simulation/mod.ts';
+import { simulated } from '../../../test/simulation/mod.ts';
 import { KubeError, LeadershipLostError } from '../errors.ts';
 import { ApiServer, type Call } from './api-server.ts';
 import type { ApiResponse, Transport } from './transport.ts';

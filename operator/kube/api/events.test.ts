@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { type Log, type Runtime, sleep } from '../../../runtime/mod.ts';
-import { simulated } from '../../../simulation/mod.ts';
+import { simulated } from '../../../test/simulation/mod.ts';
 import type { KubeObject } from '../objects/object.ts';
 import { ApiServer } from './api-server.ts';
 import { type EventFacts, EventRecorder } from './events.ts';

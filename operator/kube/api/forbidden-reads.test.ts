@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { type Runtime, sleep } from '../../../runtime/mod.ts';
-import { simulated } from '../../../simulation/mod.ts';
+import { simulated } from '../../../test/simulation/mod.ts';
 import { resources } from '../objects/resources.ts';
 import { ApiServer } from './api-server.ts';
 import { ForbiddenReads, kubeClient } from './client.ts';

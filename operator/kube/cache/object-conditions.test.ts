@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { MetricsRegistry } from '../../../metrics/mod.ts';
+import { MetricsRegistry } from '../../../runtime/metrics/mod.ts';
 import { type Runtime, sleep } from '../../../runtime/mod.ts';
-import { simulated } from '../../../simulation/mod.ts';
 import { metricsPageOf } from '../../../test/fakes/metrics-page.ts';
+import { simulated } from '../../../test/simulation/mod.ts';
 import type { ClusterAccess } from '../../admin/mod.ts';
 import { operatorMeter } from '../../metrics.ts';
 import { ApiServer } from '../api/api-server.ts';

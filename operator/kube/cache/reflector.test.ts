@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { assert, type Runtime, sleep } from '../../../runtime/mod.ts';
-import { simulated } from '../../../simulation/mod.ts';
 import { silentLog } from '../../../test/fakes/silent-log.ts';
+import { simulated } from '../../../test/simulation/mod.ts';
 import { ApiServer } from '../api/api-server.ts';
 import type { ApiRequest, ApiResponse, Transport } from '../api/transport.ts';
 import { KubeError } from '../errors.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { MetricsRegistry } from '../../../metrics/mod.ts';
+import { MetricsRegistry } from '../../../runtime/metrics/mod.ts';
 import { AssertionError } from '../../../runtime/mod.ts';
-import { simulated } from '../../../simulation/mod.ts';
 import { silentLog } from '../../../test/fakes/silent-log.ts';
+import { simulated } from '../../../test/simulation/mod.ts';
 import type { ClusterAccess } from '../../admin/mod.ts';
 import { operatorMeter } from '../../metrics.ts';
 import { ApiServer } from '../api/api-server.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { sleep } from '../../../runtime/mod.ts';
-import { simulated } from '../../../simulation/mod.ts';
+import { simulated } from '../../../test/simulation/mod.ts';
 import { BackPressure } from './back-pressure.ts';
 
 test('work begins as calls end, in order of arrival', () =>

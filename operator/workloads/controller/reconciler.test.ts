@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, test } from 'vitest';
-import { integer, type Schema, text } from '../../../config/mod.ts';
 import { API_VERSION, type ControllerStatus, keyTable } from '../../../manifest/mod.ts';
+import { integer, type Schema, text } from '../../../runtime/config/mod.ts';
 import { KubeContext } from '../../../test/fakes/operator/kube-context.ts';
 import { playSet } from '../../../test/fakes/operator/played-sets.ts';
 import { type KubeObject, resources } from '../../kube/mod.ts';

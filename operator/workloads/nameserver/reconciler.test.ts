@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, test } from 'vitest';
-import { flag, integer, type Schema, text } from '../../../config/mod.ts';
 import { API_VERSION, keyTable, type NameServerStatus } from '../../../manifest/mod.ts';
+import { flag, integer, type Schema, text } from '../../../runtime/config/mod.ts';
 import { KubeContext } from '../../../test/fakes/operator/kube-context.ts';
 import { playSet } from '../../../test/fakes/operator/played-sets.ts';
 import type { Settings } from '../../admin/mod.ts';

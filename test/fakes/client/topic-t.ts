@@ -7,18 +7,18 @@ import {
   Producer,
   type ProducerOptions,
 } from '../../../client/mod.ts';
+import { RemotingClient } from '../../../network/remoting/mod.ts';
 import {
   brokerRequests,
   type DecodedRecord,
   decodeRecord,
   PERMISSION,
 } from '../../../protocol/mod.ts';
-import { RemotingClient } from '../../../remoting/mod.ts';
-import { SimulatedCluster } from '../../../simulation/clusters/simulated-cluster.ts';
-import type { SimulatedServer } from '../../../simulation/clusters/simulated-server.ts';
-import { NAME_SERVER, singleBrokers } from '../../../simulation/clusters/specs.ts';
-import { SENDS, Tap } from '../../../simulation/clusters/tap.ts';
 import { serversOf } from '../../cluster/running-cluster.ts';
+import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
+import type { SimulatedServer } from '../../simulation/clusters/simulated-server.ts';
+import { NAME_SERVER, singleBrokers } from '../../simulation/clusters/specs.ts';
+import { SENDS, Tap } from '../../simulation/clusters/tap.ts';
 import { sendHeader } from '../broker-world.ts';
 
 export interface TopicOptions {

@@ -1,15 +1,15 @@
 /** A simulated cluster with a dashboard, in which two teams have a message of every kind. */
 
 import { Admin } from '../../../client/mod.ts';
-import { loadConfig } from '../../../config/mod.ts';
 import { dashboardSchema, openCluster } from '../../../dashboard/mod.ts';
+import { RemotingClient } from '../../../network/remoting/mod.ts';
 import * as protocol from '../../../protocol/mod.ts';
-import { RemotingClient } from '../../../remoting/mod.ts';
-import { NAME_SERVER } from '../../../simulation/clusters/specs.ts';
-import { topicOf } from '../../../simulation/life/group-client.ts';
-import { PopClient } from '../../../simulation/mod.ts';
+import { loadConfig } from '../../../runtime/config/mod.ts';
 import type { MessageStore } from '../../../store/mod.ts';
 import { ADMIN } from '../../cluster/spec.ts';
+import { NAME_SERVER } from '../../simulation/clusters/specs.ts';
+import { topicOf } from '../../simulation/life/group-client.ts';
+import { PopClient } from '../../simulation/mod.ts';
 import { sendHeader } from '../broker-world.ts';
 import type { ClosedCluster } from '../closed-cluster.ts';
 import { withClosedCluster } from '../closed-cluster.ts';

@@ -1,7 +1,8 @@
 /** A broker that only shows and changes its settings, and takes its time for that. */
-import { formatAnswer } from '../../../config/mod.ts';
+
+import { dispatcher, RemotingServer } from '../../../network/remoting/mod.ts';
 import { brokerRequests } from '../../../protocol/mod.ts';
-import { dispatcher, RemotingServer } from '../../../remoting/mod.ts';
+import { formatAnswer } from '../../../runtime/config/mod.ts';
 import { type Runtime, sleep } from '../../../runtime/mod.ts';
 
 export const BROKER = '127.0.0.1:10911';

@@ -1,5 +1,10 @@
 /** The configuration files of all roles, and the edit of such a file by a running server. */
 import { brokerSchema } from '../../../broker/mod.ts';
+import { containerSchema } from '../../../cli/container/server/mod.ts';
+import { controllerSchema } from '../../../controller/mod.ts';
+import { dashboardSchema } from '../../../dashboard/config.ts';
+import { nameServerSchema } from '../../../nameserver/mod.ts';
+import { proxySchema } from '../../../proxy/mod.ts';
 import {
   ConfigError,
   formatProperties,
@@ -7,13 +12,8 @@ import {
   type Options,
   printConfig,
   type Schema,
-} from '../../../config/mod.ts';
-import { editProperties } from '../../../config/properties.ts';
-import { containerSchema } from '../../../container/mod.ts';
-import { controllerSchema } from '../../../controller/mod.ts';
-import { dashboardSchema } from '../../../dashboard/config.ts';
-import { nameServerSchema } from '../../../nameserver/mod.ts';
-import { proxySchema } from '../../../proxy/mod.ts';
+} from '../../../runtime/config/mod.ts';
+import { editProperties } from '../../../runtime/config/properties.ts';
 import { type Parser, type Parsers, textParser } from '../parser.ts';
 
 const host = { name: 'host', address: '192.0.2.1', homeFolder: '/home', environment: {} };

@@ -4,7 +4,6 @@
  */
 
 import { notEqual } from 'node:assert/strict';
-import { ConfigError, loadConfig } from '../../../config/mod.ts';
 import { allRoutes } from '../../../dashboard/all-routes.ts';
 import { openCluster } from '../../../dashboard/cluster-access.ts';
 import { dashboardSchema } from '../../../dashboard/config.ts';
@@ -14,12 +13,13 @@ import { makeParts } from '../../../dashboard/main.ts';
 import { dashboardMetrics } from '../../../dashboard/metrics.ts';
 import { pathFieldsOf, type Route } from '../../../dashboard/routes/route.ts';
 import { Managed } from '../../../dashboard/state/managed.ts';
-import { meter } from '../../../metrics/mod.ts';
+import { ConfigError, loadConfig } from '../../../runtime/config/mod.ts';
+import { meter } from '../../../runtime/metrics/mod.ts';
 import { replaceFile, sleep } from '../../../runtime/mod.ts';
-import { SimulatedCluster } from '../../../simulation/clusters/simulated-cluster.ts';
-import { BROKER_A, NAME_SERVER, singleBrokers } from '../../../simulation/clusters/specs.ts';
-import { Simulation } from '../../../simulation/mod.ts';
 import { AdminWorld } from '../../fakes/admin-world.ts';
+import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
+import { BROKER_A, NAME_SERVER, singleBrokers } from '../../simulation/clusters/specs.ts';
+import { Simulation } from '../../simulation/mod.ts';
 import type { Parser, Parsers } from '../parser.ts';
 
 interface Schema {

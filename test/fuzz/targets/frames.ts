@@ -1,5 +1,6 @@
 /** Remoting frames. The scanner must also agree with the decoder. */
 import { equal } from 'node:assert/strict';
+import { FrameCutter } from '../../../network/remoting/frame-cutter.ts';
 import {
   type Command,
   copyUnescaped,
@@ -20,7 +21,6 @@ import {
   nameServerRequests,
   type RequestRow,
 } from '../../../protocol/requests/mod.ts';
-import { FrameCutter } from '../../../remoting/frame-cutter.ts';
 import { inPieces, type Parser, type Parsers } from '../parser.ts';
 
 const rows = [brokerRequests, nameServerRequests, controllerRequests].flatMap((table) =>

@@ -1,9 +1,9 @@
 /** Header blocks of HTTP/2. Each is read twice, so that it meets the table that it has filled. */
-import { hpackString, integer, requestBlock } from '../../../grpc/fixtures/wire.ts';
-import { ConnectionError } from '../../../grpc/frames.ts';
-import { HEADER_BLOCK_BYTES_MAX } from '../../../grpc/header-decoder.ts';
-import { HeaderNames } from '../../../grpc/header-names.ts';
-import { RequestHeaders } from '../../../grpc/request-headers.ts';
+import { hpackString, integer, requestBlock } from '../../../network/grpc/fixtures/wire.ts';
+import { ConnectionError } from '../../../network/grpc/frames.ts';
+import { HEADER_BLOCK_BYTES_MAX } from '../../../network/grpc/header-decoder.ts';
+import { HeaderNames } from '../../../network/grpc/header-names.ts';
+import { RequestHeaders } from '../../../network/grpc/request-headers.ts';
 import type { Parsers } from '../parser.ts';
 
 const names = new HeaderNames(['x-id']);

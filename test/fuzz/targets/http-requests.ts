@@ -1,13 +1,13 @@
 /** HTTP/1, and the queries, bodies and CloudEvents of the proxy's HTTP interface. */
 import { equal } from 'node:assert/strict';
-import { EchoService } from '../../../grpc/fixtures/http-service.ts';
-import { GrpcServer } from '../../../grpc/mod.ts';
+import { EchoService } from '../../../network/grpc/fixtures/http-service.ts';
+import { GrpcServer } from '../../../network/grpc/mod.ts';
 import { StatusError } from '../../../proxy/api/status.ts';
 import { findCloudEvent } from '../../../proxy/http/cloud-events.ts';
 import { decodeJson, decodeQuery } from '../../../proxy/http/decoding.ts';
 import { type Field, operations } from '../../../proxy/mod.ts';
 import type { Connection } from '../../../runtime/mod.ts';
-import { Simulation } from '../../../simulation/mod.ts';
+import { Simulation } from '../../simulation/mod.ts';
 import { inPieces, type Parser, type Parsers } from '../parser.ts';
 
 const EVENT = '{"specversion":"1.0","id":"1","source":"/a","type":"b","n":2,"data":{"a":[1]}}';

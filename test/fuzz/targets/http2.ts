@@ -1,8 +1,8 @@
 /** HTTP/2 and the framing of gRPC. The server refuses by frames, so it must never throw. */
 import { equal } from 'node:assert/strict';
 import { gzipSync } from 'node:zlib';
-import { EchoService } from '../../../grpc/fixtures/http-service.ts';
-import { OPENING, RawClient } from '../../../grpc/fixtures/raw-client.ts';
+import { EchoService } from '../../../network/grpc/fixtures/http-service.ts';
+import { OPENING, RawClient } from '../../../network/grpc/fixtures/raw-client.ts';
 import {
   data,
   frame,
@@ -12,12 +12,12 @@ import {
   message,
   requestBlock,
   unary,
-} from '../../../grpc/fixtures/wire.ts';
-import { FLAG, FRAME } from '../../../grpc/frames.ts';
-import { GrpcClient, GrpcServer, type Method } from '../../../grpc/mod.ts';
-import { RESPONSE_HEADERS, trailersOf } from '../../../grpc/response-headers.ts';
+} from '../../../network/grpc/fixtures/wire.ts';
+import { FLAG, FRAME } from '../../../network/grpc/frames.ts';
+import { GrpcClient, GrpcServer, type Method } from '../../../network/grpc/mod.ts';
+import { RESPONSE_HEADERS, trailersOf } from '../../../network/grpc/response-headers.ts';
 import { NetworkError } from '../../../runtime/mod.ts';
-import { Simulation, simulated } from '../../../simulation/mod.ts';
+import { Simulation, simulated } from '../../simulation/mod.ts';
 import { inPieces, type Parsers } from '../parser.ts';
 
 const echo = (isClientStream: boolean): Method => ({

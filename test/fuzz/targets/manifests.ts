@@ -2,7 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { parseAllDocuments } from 'yaml';
 import { usersInFile } from '../../../cli/admin/users/user-file.ts';
-import { CommandError } from '../../../command/failure.ts';
+import { surveyResources } from '../../../cli/migrate/plan/apache-operator.ts';
+import { Survey } from '../../../cli/migrate/plan/survey.ts';
 import { keyChecks } from '../../../local/planning/role-files.ts';
 import {
   type KindName,
@@ -11,8 +12,7 @@ import {
   readManifest,
   readObject,
 } from '../../../manifest/mod.ts';
-import { surveyResources } from '../../../migrate/apache-operator.ts';
-import { Survey } from '../../../migrate/survey.ts';
+import { CommandError } from '../../../runtime/command/failure.ts';
 import type { Parsers } from '../parser.ts';
 
 const files = ['quickstart', 'cluster', 'dledger', 'kubernetes', 'production', 'topics'].map(

@@ -1,8 +1,8 @@
 /** The first bytes of a connection, and both versions of the PROXY header. */
 import { ok } from 'node:assert/strict';
+import { detectProtocol, PROXY_V2 } from '../../../network/remoting/first-bytes.ts';
+import { readProxyHeader } from '../../../network/remoting/proxy-header.ts';
 import { MalformedFrame } from '../../../protocol/mod.ts';
-import { detectProtocol, PROXY_V2 } from '../../../remoting/first-bytes.ts';
-import { readProxyHeader } from '../../../remoting/proxy-header.ts';
 import type { Parsers } from '../parser.ts';
 
 export const parsers: Parsers = {

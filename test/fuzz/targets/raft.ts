@@ -10,7 +10,7 @@ import { encodeMembers } from '../../../raft/members.ts';
 import type { Entry, Message } from '../../../raft/message.ts';
 import { RaftStorage } from '../../../raft/storage.ts';
 import { type Disk, DiskError, readBytes, replaceFile } from '../../../runtime/mod.ts';
-import { Simulation } from '../../../simulation/mod.ts';
+import { Simulation } from '../../simulation/mod.ts';
 import type { Parsers } from '../parser.ts';
 
 const PATH = '/data/raft';

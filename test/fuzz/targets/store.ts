@@ -5,10 +5,10 @@
 import { Epochs } from '../../../broker/replication/epochs.ts';
 import { crc32, viewOf } from '../../../protocol/mod.ts';
 import { type Disk, readBytes, replaceFile } from '../../../runtime/mod.ts';
-import { Simulation } from '../../../simulation/mod.ts';
 import { HEADER_BYTES, readTable } from '../../../store/light/table-file.ts';
 import { ScannedRecord, StoreError } from '../../../store/mod.ts';
 import { STORE } from '../../fakes/broker-world.ts';
+import { Simulation } from '../../simulation/mod.ts';
 import type { Parser, Parsers } from '../parser.ts';
 import { sampleRecord } from '../sample-record.ts';
 import { fillStore, useBroker, useStore, writeAt } from '../stored-broker.ts';

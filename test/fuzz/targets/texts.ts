@@ -1,11 +1,12 @@
 /** Small formats: ids, handles, addresses, times, traces, and the ACL file of RocketMQ. */
-import { parseRange } from '../../../access/address-range.ts';
+
 import { usersOfPlainAcl } from '../../../admin/users/plain-acl.ts';
 import { parseTime } from '../../../broker/storing/times.ts';
 import { parseAttributes } from '../../../broker/tables/topics/attributes.ts';
 import { parseTime as parseTypedTime } from '../../../cli/admin/times.ts';
 import { parseTrace } from '../../../client/messages/trace-records.ts';
-import { parseLabels } from '../../../metrics/mod.ts';
+import { parseRange } from '../../../network/access/address-range.ts';
+import { readList } from '../../../network/remoting/discovery/address-server.ts';
 import { settingLines } from '../../../protocol/bodies/mod.ts';
 import {
   decodeHandle,
@@ -20,7 +21,7 @@ import {
 import { StatusError } from '../../../proxy/api/status.ts';
 import { parseTransactionId } from '../../../proxy/api/transaction-id.ts';
 import { parseReceiptHandle } from '../../../proxy/receiving/receipt-handle.ts';
-import { readList } from '../../../remoting/discovery/address-server.ts';
+import { parseLabels } from '../../../runtime/metrics/mod.ts';
 import { NetworkError, parseAddress, splitAddresses } from '../../../runtime/mod.ts';
 import { type Parsers, textParser } from '../parser.ts';
 

@@ -5,10 +5,10 @@
 import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { FAILED, FilterSyntaxError, readExpression } from '../../../protocol/mod.ts';
-import { Prng } from '../../../simulation/core/prng.ts';
 import { firstSeed, isSearch } from '../../levels/level.ts';
 import { peer } from '../../processes/java.ts';
 import { Scratch } from '../../processes/scratch.ts';
+import { Prng } from '../../simulation/core/prng.ts';
 
 const ROUNDS = isSearch ? 50 : 1;
 const CASES = 20_000;

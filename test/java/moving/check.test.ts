@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { OTHER_DEFAULTS, type Report } from '../../../migrate/mod.ts';
+import { OTHER_DEFAULTS, type Report } from '../../../cli/migrate/plan/mod.ts';
 import { gantry } from '../../processes/gantry.ts';
 import { Wire } from '../../processes/wire.ts';
 import { createTopic } from '../pending.ts';

@@ -1,8 +1,8 @@
 /** Brings a simulated cluster into the situation of each alert. */
 
+import { RemotingClient, signing } from '../../../network/remoting/mod.ts';
 import { heartbeatData } from '../../../protocol/bodies/mod.ts';
 import { brokerRequests } from '../../../protocol/mod.ts';
-import { RemotingClient, signing } from '../../../remoting/mod.ts';
 import { DiskError } from '../../../runtime/mod.ts';
 import { pullHeader, sendHeader } from '../../fakes/broker-world.ts';
 import { plantBug } from '../../fakes/planted-bug.ts';

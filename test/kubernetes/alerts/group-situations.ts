@@ -3,10 +3,11 @@
  * about replication. Their heartbeats make simulated minutes expensive, so a state that has settled
  * is recorded for several minutes, as if it lasted.
  */
-import { GROUP } from '../../../simulation/life/cluster.ts';
-import type { Host } from '../../../simulation/mod.ts';
+
 import { Group } from '../../fakes/group-world.ts';
 import { metricsPageOf } from '../../fakes/metrics-page.ts';
+import { GROUP } from '../../simulation/life/cluster.ts';
+import type { Host } from '../../simulation/mod.ts';
 import { Recording } from './recording.ts';
 import { CLUSTER } from './scraped-cluster.ts';
 

@@ -1,15 +1,15 @@
 /** A name server, a broker and a proxy in simulated time, with clients and a Prometheus. */
 
+import { RemotingClient } from '../../../network/remoting/mod.ts';
 import type { brokerRequests } from '../../../protocol/mod.ts';
 import { type Command, nameServerRequests, type RequestHeader } from '../../../protocol/mod.ts';
-import { RemotingClient } from '../../../remoting/mod.ts';
 import { type Disk } from '../../../runtime/mod.ts';
-import { SimulatedCluster } from '../../../simulation/clusters/simulated-cluster.ts';
-import { singleBroker } from '../../../simulation/clusters/specs.ts';
-import { type HostOptions } from '../../../simulation/mod.ts';
 import { type Settings } from '../../cluster/spec.ts';
 import { requestOf, sendHeader } from '../../fakes/broker-world.ts';
 import { metricsPageOf } from '../../fakes/metrics-page.ts';
+import { SimulatedCluster } from '../../simulation/clusters/simulated-cluster.ts';
+import { singleBroker } from '../../simulation/clusters/specs.ts';
+import { type HostOptions } from '../../simulation/mod.ts';
 import { Recording } from './recording.ts';
 
 export const CLUSTER = { namespace: 'mq', gantry_cluster: 'orders' } as const;

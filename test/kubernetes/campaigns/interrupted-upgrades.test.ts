@@ -4,8 +4,8 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { ownVersion } from '../../../command/mod.ts';
 import { brokerRequests } from '../../../protocol/mod.ts';
+import { ownVersion } from '../../../runtime/command/mod.ts';
 import { KubernetesCluster } from '../../cluster/kubernetes-cluster.ts';
 import type { KubeObject } from '../kube-api.ts';
 import { drop, startOperatorWithDrops } from '../operator-network.ts';

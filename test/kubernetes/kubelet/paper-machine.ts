@@ -6,8 +6,13 @@
  * A pod with the variable `PAPER=silent` accepts connections but never answers.
  */
 
-import { formatAnswer, parseProperties } from '../../../config/mod.ts';
 import type { Exit, LocalProcess, Machine } from '../../../local/mod.ts';
+import {
+  type Dispatcher,
+  dispatcher,
+  type Handlers,
+  RemotingServer,
+} from '../../../network/remoting/mod.ts';
 import {
   clusterInfo,
   kvTable,
@@ -16,12 +21,7 @@ import {
   topicList,
 } from '../../../protocol/bodies/mod.ts';
 import { brokerRequests, nameServerRequests } from '../../../protocol/mod.ts';
-import {
-  type Dispatcher,
-  dispatcher,
-  type Handlers,
-  RemotingServer,
-} from '../../../remoting/mod.ts';
+import { formatAnswer, parseProperties } from '../../../runtime/config/mod.ts';
 import { assert, type Runtime } from '../../../runtime/mod.ts';
 import { findPodAddress } from './pod-address.ts';
 

@@ -4,7 +4,7 @@
  * repository of images makes the other templates.
  */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { ownVersion } from '../../../command/mod.ts';
+import { ownVersion } from '../../../runtime/command/mod.ts';
 import { converged } from '../campaigns/operations.ts';
 import { fewestReady } from '../fewest-ready.ts';
 import { OperatorProcess } from '../operator-process.ts';

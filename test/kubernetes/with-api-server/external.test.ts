@@ -3,9 +3,9 @@
  * test gives load balancers their addresses and only asks for routes.
  */
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { RemotingClient } from '../../../network/remoting/mod.ts';
 import { topicRouteData } from '../../../protocol/bodies/mod.ts';
 import { nameServerRequests } from '../../../protocol/mod.ts';
-import { RemotingClient } from '../../../remoting/mod.ts';
 import { nodeRuntime } from '../../../runtime/node/mod.ts';
 import { converged } from '../campaigns/operations.ts';
 import { World } from '../world.ts';

@@ -3,7 +3,6 @@
  * Kubernetes and the operator must heal it, and the checker judges what the clients saw.
  */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { Prng } from '../../../simulation/mod.ts';
 import { producerKinds } from '../../applications/clients.ts';
 import { startReceiving } from '../../applications/receiving.ts';
 import { Sending } from '../../applications/sending.ts';
@@ -15,6 +14,7 @@ import { check, describeViolations } from '../../history/checker.ts';
 import { figuresOf } from '../../history/figures.ts';
 import { Recording } from '../../history/recording.ts';
 import { firstSeed, isSearch } from '../../levels/level.ts';
+import { Prng } from '../../simulation/mod.ts';
 import { awaitDeliveries } from '../traffic.ts';
 import { until } from '../until.ts';
 import { World } from '../world.ts';

@@ -1,5 +1,4 @@
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test, vi } from 'vitest';
-import { MetricsRegistry } from '../../../metrics/mod.ts';
 import type { ClusterAccess } from '../../../operator/admin/mod.ts';
 import {
   applyChild,
@@ -12,6 +11,7 @@ import {
   resources,
   writeStatus,
 } from '../../../operator/kube/mod.ts';
+import { MetricsRegistry } from '../../../runtime/metrics/mod.ts';
 import type { ApiServer } from '../api-server.ts';
 import { FaultProxy } from '../fault-proxy.ts';
 import { borrowApiServer } from '../shared-api-server.ts';

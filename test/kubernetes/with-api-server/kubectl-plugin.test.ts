@@ -6,7 +6,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Producer } from '../../../client/mod.ts';
-import { exitCodes } from '../../../command/mod.ts';
+import { exitCodes } from '../../../runtime/command/mod.ts';
 import { nodeRuntime } from '../../../runtime/node/mod.ts';
 import { plugin, type Told } from '../plugin.ts';
 import { World } from '../world.ts';

@@ -4,7 +4,6 @@
  * server that a test can tell how to answer.
  */
 import { expect, test } from 'vitest';
-import { MetricsRegistry } from '../../../metrics/mod.ts';
 import type { ClusterAccess } from '../../../operator/admin/mod.ts';
 import {
   type ApiRequest,
@@ -20,9 +19,10 @@ import {
   type Transport,
   timeCalls,
 } from '../../../operator/kube/mod.ts';
+import { MetricsRegistry } from '../../../runtime/metrics/mod.ts';
 import { type Clock, sleep } from '../../../runtime/mod.ts';
-import { Simulation } from '../../../simulation/mod.ts';
 import { metricsPageOf } from '../../fakes/metrics-page.ts';
+import { Simulation } from '../../simulation/mod.ts';
 import { blockedOperator } from '../alerts/process-situations.ts';
 import { Recording } from '../alerts/recording.ts';
 import { firedIn, operatorAlertNames } from '../alerts/verdict.ts';

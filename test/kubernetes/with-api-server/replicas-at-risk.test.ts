@@ -1,9 +1,9 @@
 /** A group of three brokers in trouble: what Kubernetes allows, and what a person is told. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Admin } from '../../../client/mod.ts';
+import { RemotingClient } from '../../../network/remoting/mod.ts';
 import { brokerNames, brokerReplicas } from '../../../protocol/bodies/mod.ts';
 import { controllerRequests } from '../../../protocol/mod.ts';
-import { RemotingClient } from '../../../remoting/mod.ts';
 import { nodeRuntime } from '../../../runtime/node/mod.ts';
 import { until } from '../until.ts';
 import { World } from '../world.ts';

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { exitCodes } from '../../../command/mod.ts';
+import { exitCodes } from '../../../runtime/command/mod.ts';
 import { PROGRAMS, run } from '../api-server.ts';
 import { plugin } from '../plugin.ts';
 import { type RealNodes, startNodes } from '../real-nodes.ts';

@@ -5,7 +5,7 @@
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { DirectAdmin } from '../../../client/mod.ts';
-import { ownVersion } from '../../../command/mod.ts';
+import { ownVersion } from '../../../runtime/command/mod.ts';
 import { sharedLibraries } from '../../../tools/image/shared-libraries.ts';
 import { checkOutEarlierRelease } from '../../processes/earlier-release.ts';
 import { Scratch } from '../../processes/scratch.ts';

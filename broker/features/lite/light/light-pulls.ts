@@ -1,5 +1,6 @@
 /** Handles pulls of light queues. Checks and answers are as for other pulls; no fast path exists. */
 
+import { NO_ANSWER, type Request, type Response } from '../../../../network/remoting/mod.ts';
 import { subscriptionGroupConfig } from '../../../../protocol/bodies/mod.ts';
 import {
   type brokerRequests,
@@ -13,7 +14,6 @@ import {
   responseCodes,
   splitLiteQueue,
 } from '../../../../protocol/mod.ts';
-import { NO_ANSWER, type Request, type Response } from '../../../../remoting/mod.ts';
 import { FatalError } from '../../../../runtime/mod.ts';
 import { isWantedRecord, type LightEntry, type LightQueue } from '../../../../store/mod.ts';
 import type { Consumers } from '../../../clients/consumers.ts';

@@ -1,4 +1,6 @@
 /** Handles requests about topics and offsets if they name a light queue. Passes other requests on. */
+
+import type { Handlers, Request } from '../../../../network/remoting/mod.ts';
 import { consumeStats, resetOffsets, topicStatsTable } from '../../../../protocol/bodies/mod.ts';
 import {
   type brokerRequests,
@@ -8,7 +10,6 @@ import {
   liteQueueOf,
   requireReaderName,
 } from '../../../../protocol/mod.ts';
-import type { Handlers, Request } from '../../../../remoting/mod.ts';
 import { answerToCommit } from '../../../clients/lost-offsets/lost-offsets.ts';
 import type { LightJournal } from './light-journal.ts';
 import type { LightOffsets } from './light-offsets.ts';

@@ -6,7 +6,7 @@
  * Like the rest of the tail, this part is read in pages that log offsets name. Values have lost their
  * log offsets, so run N is read with the page that has the offset `#placeOf(N)`.
  */
-import { BucketError } from '../../../../bucket/mod.ts';
+import { BucketError } from '../../../../network/bucket/mod.ts';
 import type { TailSummary, TieredFile } from '../../../../protocol/bodies/mod.ts';
 import { Failure } from '../../../../protocol/mod.ts';
 import type { TailPage } from '../../../../store/mod.ts';

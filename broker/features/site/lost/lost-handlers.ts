@@ -3,6 +3,8 @@
  * has the tail sends each page directly to the primary. So the administrator never gets a message body,
  * and only a broker can store a lost message. This also works after the second site is removed.
  */
+
+import { RemoteRefusal } from '../../../../network/remoting/mod.ts';
 import {
   type LostMessage,
   lostMessages,
@@ -18,7 +20,6 @@ import {
   PROPERTY,
   parseProperties,
 } from '../../../../protocol/mod.ts';
-import { RemoteRefusal } from '../../../../remoting/mod.ts';
 import { NetworkError } from '../../../../runtime/mod.ts';
 import type { TailRange } from '../../../../store/mod.ts';
 import type { GroupHandlers } from '../../../replication/elections.ts';

@@ -1,12 +1,12 @@
 /** The check of the newest backup passes exactly if the bucket has all that a restore needs. */
 import assert from 'node:assert/strict';
 import { describe, expect, test } from 'vitest';
-import { STORE } from '../../../../simulation/clusters/servers.ts';
-import type { Host } from '../../../../simulation/mod.ts';
 import type { StoreError } from '../../../../store/mod.ts';
 import { brokerConfig } from '../../../../test/fakes/broker-world.ts';
 import { BACKED_UP, BackupWorld } from '../../../../test/s3/backup-world.ts';
 import { TIERED, TierWorld } from '../../../../test/s3/tier-world.ts';
+import { STORE } from '../../../../test/simulation/clusters/servers.ts';
+import type { Host } from '../../../../test/simulation/mod.ts';
 import { ENCRYPTING, KEY_PATH, keyLine } from '../../../../test/stores/keys.ts';
 import { checkBackup } from './check.ts';
 

@@ -5,7 +5,7 @@
  * Invariants: it starts no broker, cannot write to a bucket, and touches no folder of the broker whose
  * options it gets. It calls a backup damaged only because of what the bucket has answered.
  */
-import { type Bucket, BucketError } from '../../../../bucket/mod.ts';
+import { type Bucket, BucketError } from '../../../../network/bucket/mod.ts';
 import { DiskError, type Runtime, uuid } from '../../../../runtime/mod.ts';
 import { StoreError } from '../../../../store/mod.ts';
 import type { BrokerConfig } from '../../../config.ts';

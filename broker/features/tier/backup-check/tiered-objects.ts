@@ -1,5 +1,5 @@
 /** The tiered objects that a backup refers to. They are listed and not read: they may be terabytes. */
-import type { Bucket } from '../../../../bucket/mod.ts';
+import type { Bucket } from '../../../../network/bucket/mod.ts';
 import type { TieredFile } from '../../../../protocol/bodies/mod.ts';
 import type { QueueStore } from '../../../../store/mod.ts';
 import { readBack } from '../../../storing/journal/records.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { STORE } from '../../../../simulation/clusters/servers.ts';
-import { type Host, Prng } from '../../../../simulation/mod.ts';
-import { seeds } from '../../../../simulation/seeds.ts';
 import { CONVERTED, ConversionWorld } from '../../../../test/s3/conversion-world.ts';
+import { STORE } from '../../../../test/simulation/clusters/servers.ts';
+import { type Host, Prng } from '../../../../test/simulation/mod.ts';
+import { seeds } from '../../../../test/simulation/seeds.ts';
 import { ENCRYPTING } from '../../../../test/stores/keys.ts';
 import { pathOf, TIER, writeFile } from '../../../../test/stores/tiered-by-rocketmq.ts';
 

@@ -5,7 +5,7 @@
  * The last tiered file has no messages and ends where the log begins. The store opens only if that file
  * exists. The broker's uploads continue from its end.
  */
-import { type Bucket, BucketError } from '../../../../bucket/mod.ts';
+import { type Bucket, BucketError } from '../../../../network/bucket/mod.ts';
 import { loadNativeCrc32 } from '../../../../protocol/mod.ts';
 import type { Runtime } from '../../../../runtime/mod.ts';
 import {

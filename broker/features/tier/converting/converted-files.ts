@@ -4,7 +4,7 @@
  * `gantry-conversion` names the folder of the upload in progress. Only that folder is ever removed:
  * other objects may belong to a replica that was converted earlier and is already running.
  */
-import type { Bucket } from '../../../../bucket/mod.ts';
+import type { Bucket } from '../../../../network/bucket/mod.ts';
 import { type TierCatalogTable, tierCatalogTable } from '../../../../protocol/bodies/mod.ts';
 import { type Runtime, readText, replaceFile } from '../../../../runtime/mod.ts';
 import { StoreError } from '../../../../store/mod.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Prng } from '../../../../simulation/mod.ts';
+import { Prng } from '../../../../test/simulation/mod.ts';
 import { chooseOffsets } from './new-offsets.ts';
 
 test('the offsets are odd, and lie between the catalog and the log', () => {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { decodeRecord } from '../../../../protocol/mod.ts';
-import { Simulation } from '../../../../simulation/mod.ts';
+import { Simulation } from '../../../../test/simulation/mod.ts';
 import { writeFile } from '../../../../test/stores/tiered-by-rocketmq.ts';
 import { readRocketmqTier, TieredQueueReader } from './rocketmq-tier.ts';
 

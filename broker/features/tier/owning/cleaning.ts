@@ -6,7 +6,7 @@
  * The second step needs the folder for this master alone (`ownership.ts`), and removes only what its own
  * log wrote (`removable.ts`).
  */
-import { type Bucket, BucketError } from '../../../../bucket/mod.ts';
+import { type Bucket, BucketError } from '../../../../network/bucket/mod.ts';
 import type { TieredFile } from '../../../../protocol/bodies/mod.ts';
 import type { Log } from '../../../../runtime/mod.ts';
 import {

@@ -2,7 +2,7 @@
  * An object that tells new broker groups that their cluster encrypts its tiered messages:
  * `CLUSTER/encrypted-tier/ID`, with the id of a key. The names of tiered objects do not show that.
  */
-import { BucketError } from '../../../../bucket/mod.ts';
+import { BucketError } from '../../../../network/bucket/mod.ts';
 import { StoreError } from '../../../../store/mod.ts';
 import type { BrokerConfig } from '../../../config.ts';
 import { KEY_ID_LENGTH, NO_KEY } from '../../../security/keys/key.ts';

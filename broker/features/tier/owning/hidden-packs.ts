@@ -1,5 +1,5 @@
 /** Decides which hidden objects of a bucket with versions a group no longer needs. */
-import type { HiddenObject } from '../../../../bucket/mod.ts';
+import type { HiddenObject } from '../../../../network/bucket/mod.ts';
 import type { TierCatalog } from '../catalog.ts';
 import { attemptOf } from '../packs.ts';
 import { unusedSince } from '../tiered-file.ts';

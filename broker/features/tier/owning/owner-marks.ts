@@ -5,7 +5,7 @@
  *     FOLDER/owners/WRITER_BEAT_EPOCH_ROLE_ADDRESS    a master uses the folder, or did
  *     FOLDER/owners/dispute_UNTIL_ADDRESS             two masters have used it at the same time
  */
-import type { Bucket } from '../../../../bucket/mod.ts';
+import type { Bucket } from '../../../../network/bucket/mod.ts';
 
 const MARK = /^([\da-f]{16})_(\d+)_(\d+)_(owner|moved|guest|stranger)_(.*)$/;
 const DISPUTE = /^dispute_(\d+)_(.*)$/;

@@ -2,11 +2,11 @@
 import { expect, test } from 'vitest';
 import { controllerRequests } from '../../../../protocol/mod.ts';
 import { replaceFile } from '../../../../runtime/mod.ts';
-import { STORE } from '../../../../simulation/clusters/servers.ts';
-import { ASYNC, GROUP } from '../../../../simulation/life/cluster.ts';
-import type { Host } from '../../../../simulation/mod.ts';
 import { replace } from '../../../../test/planted-defects.ts';
 import { TIERED, TierWorld } from '../../../../test/s3/tier-world.ts';
+import { STORE } from '../../../../test/simulation/clusters/servers.ts';
+import { ASYNC, GROUP } from '../../../../test/simulation/life/cluster.ts';
+import type { Host } from '../../../../test/simulation/mod.ts';
 import { offsetName } from '../../backup/catalog.ts';
 import { LogAttempts } from './attempts.ts';
 

@@ -16,7 +16,7 @@
  * Uploads never overwrite anything, so a master with a higher epoch need not wait for its predecessor.
  * Silence is counted in answered listings, because an outage of the bucket silences everybody.
  */
-import { type Bucket, BucketError } from '../../../../bucket/mod.ts';
+import { type Bucket, BucketError } from '../../../../network/bucket/mod.ts';
 import { generationOf } from '../../../../protocol/bodies/mod.ts';
 import { type Runtime, sleep } from '../../../../runtime/mod.ts';
 import { showTime } from '../../../storing/times.ts';

@@ -7,7 +7,7 @@
  * attempt exists. Only a master of a later epoch, which has replaced that branch, goes on after
  * `DISPUTE_MS`. An unrelated log needs nothing of this one, and holds nothing up.
  */
-import { type Bucket, BucketError } from '../../../../bucket/mod.ts';
+import { type Bucket, BucketError } from '../../../../network/bucket/mod.ts';
 import type { TieredFile } from '../../../../protocol/bodies/mod.ts';
 import { DISPUTE_MS } from '../../backup/store-place.ts';
 import type { TierCatalog } from '../catalog.ts';

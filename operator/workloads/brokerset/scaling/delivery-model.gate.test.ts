@@ -4,8 +4,6 @@
  */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { pushHeartbeatOf } from '../../../../simulation/life/group-client.ts';
-import { LiteClient, PopClient } from '../../../../simulation/mod.ts';
 import { pullHeader } from '../../../../test/fakes/broker-world.ts';
 import {
   at,
@@ -15,6 +13,8 @@ import {
   textsIn,
 } from '../../../../test/fakes/operator/scaled-cluster.ts';
 import { byLevel, firstSeed, isAtLeast } from '../../../../test/levels/level.ts';
+import { pushHeartbeatOf } from '../../../../test/simulation/life/group-client.ts';
+import { LiteClient, PopClient } from '../../../../test/simulation/mod.ts';
 import { brokerSetReconciler } from '../reconciler.ts';
 
 const reconciler = brokerSetReconciler(BROKER_KEYS);

@@ -1,8 +1,8 @@
 /** What lite topics and light queues on a real broker mean for its removal. */
 import { expect, test } from 'vitest';
 import { sleep } from '../../../../runtime/mod.ts';
-import { LiteClient } from '../../../../simulation/mod.ts';
 import { BROKER_AT, withBroker } from '../../../../test/fakes/broker-world.ts';
+import { LiteClient } from '../../../../test/simulation/mod.ts';
 import { liveAccess } from '../../../admin/mod.ts';
 import { EMPTY_INVENTORY } from '../fixtures/observed.ts';
 import { blockersOf, showBlocker } from './unread-messages.ts';

@@ -2,8 +2,6 @@
 import { expect, test, vi } from 'vitest';
 import { DirectAdmin } from '../../../../client/mod.ts';
 import { API_VERSION } from '../../../../manifest/mod.ts';
-import { requestOf, topicOf } from '../../../../simulation/life/group-client.ts';
-import { LiteClient, PopClient } from '../../../../simulation/mod.ts';
 import {
   at,
   BROKER_KEYS,
@@ -11,6 +9,8 @@ import {
   ScaledCluster,
 } from '../../../../test/fakes/operator/scaled-cluster.ts';
 import { isAtLeast, level } from '../../../../test/levels/level.ts';
+import { requestOf, topicOf } from '../../../../test/simulation/life/group-client.ts';
+import { LiteClient, PopClient } from '../../../../test/simulation/mod.ts';
 import { topicReconciler } from '../../../entities/topic/reconciler.ts';
 import { type KubeObject, resources } from '../../../kube/mod.ts';
 import { brokerSetReconciler } from '../reconciler.ts';

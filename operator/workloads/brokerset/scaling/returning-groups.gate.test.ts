@@ -1,8 +1,6 @@
 import { expect, test } from 'vitest';
 import { Admin } from '../../../../client/mod.ts';
 import { annotations } from '../../../../manifest/mod.ts';
-import { NAME_SERVER } from '../../../../simulation/clusters/specs.ts';
-import { PopClient } from '../../../../simulation/mod.ts';
 import { SERVERS } from '../../../../test/cluster/spec.ts';
 import {
   at,
@@ -11,6 +9,8 @@ import {
   ScaledCluster,
 } from '../../../../test/fakes/operator/scaled-cluster.ts';
 import { isAtLeast, level } from '../../../../test/levels/level.ts';
+import { NAME_SERVER } from '../../../../test/simulation/clusters/specs.ts';
+import { PopClient } from '../../../../test/simulation/mod.ts';
 import { type KubeObject, resources } from '../../../kube/mod.ts';
 import { brokerSetReconciler } from '../reconciler.ts';
 

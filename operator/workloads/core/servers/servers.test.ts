@@ -1,5 +1,4 @@
 import { beforeEach, expect, test } from 'vitest';
-import { flag, type Schema } from '../../../../config/mod.ts';
 import {
   API_VERSION,
   keyTable,
@@ -9,6 +8,7 @@ import {
   readObject,
   workloadName,
 } from '../../../../manifest/mod.ts';
+import { flag, type Schema } from '../../../../runtime/config/mod.ts';
 import { KubeContext } from '../../../../test/fakes/operator/kube-context.ts';
 import { playSet } from '../../../../test/fakes/operator/played-sets.ts';
 import { applyChild, resources } from '../../../kube/mod.ts';

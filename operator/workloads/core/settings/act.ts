@@ -4,8 +4,9 @@
  * All changes go in one request, which the process accepts or refuses as a whole. After a refusal, each
  * change is sent alone, so that one wrong value does not block the others.
  */
-import { shownValue } from '../../../../config/mod.ts';
+
 import { annotations, ROLE_LABEL } from '../../../../manifest/mod.ts';
+import { shownValue } from '../../../../runtime/config/mod.ts';
 import type { Refused, Settings } from '../../../admin/mod.ts';
 import { type Context, type KubeObject, resources } from '../../../kube/mod.ts';
 import { report } from '../events.ts';

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { flag, integer, text } from '../../../../config/mod.ts';
 import { keyTable } from '../../../../manifest/mod.ts';
+import { flag, integer, text } from '../../../../runtime/config/mod.ts';
 import { KubeContext } from '../../../../test/fakes/operator/kube-context.ts';
 import type { Settings } from '../../../admin/mod.ts';
 import { type KubeObject, resources } from '../../../kube/mod.ts';

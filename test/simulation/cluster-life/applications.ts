@@ -1,0 +1,102 @@
+/** The running producers and consumers of a life. Their names say their kinds. */
+import type { Runtime } from '../../../runtime/mod.ts';
+import type { Access, ConsumingClient } from '../../applications/client.ts';
+import { type ProducerKind, type ProducerName, producerKinds } from '../../applications/clients.ts';
+import { startReceiving } from '../../applications/receiving.ts';
+import { Sending, type SendingPlan } from '../../applications/sending.ts';
+import type { Write } from '../../history/events.ts';
+import { type ConsumerPlan, TAGS, type TopicPlan } from './plan.ts';
+
+export interface RunningGroup {
+  readonly topic: TopicPlan;
+  /** For members that start from now on. */
+  plan: ConsumerPlan;
+  /** The oldest first. */
+  readonly members: ConsumingClient[];
+  readonly hangsMs: number[];
+}
+
+const PAUSE_MS = 400;
+const KEYS = 3;
+const DELAY_MS_MAX = 8000;
+/** Longer than the first retry of a message that holds up an ordered queue. */
+const WITHIN_MS = 40_000;
+
+export class Applications {
+  readonly groups: RunningGroup[] = [];
+  readonly producers: { readonly name: string; readonly sending: Sending }[] = [];
+  readonly #access: Access;
+  readonly #write: Write;
+  #count = 0;
+
+  constructor(access: Access, write: Write) {
+    this.#access = access;
+    this.#write = write;
+  }
+
+  async startProducer(topic: TopicPlan, kind: ProducerName): Promise<void> {
+    const name = `${kind}#${this.#count++}`;
+    const sending = await this.openProducer(topic, kind, { name });
+    this.producers.push({ name, sending: sending.start() });
+  }
+
+  /** It sends only when it is told to. */
+  async openProducer(
+    topic: TopicPlan,
+    kind: ProducerName,
+    own: Partial<SendingPlan> & Pick<Access, 'credentials'> = {},
+  ): Promise<Sending> {
+    const { isOnceIn, start }: ProducerKind = producerKinds[kind];
+    const { credentials = this.#access.credentials } = own;
+    const client = await start({ ...this.#access, credentials }, topic.name);
+    const isOnce = isOnceIn === 'all' || (isOnceIn === 'idempotent' && topic.isIdempotent);
+    const plan = {
+      name: `${kind}#${this.#count++}`,
+      topic: topic.name,
+      pauseMs: PAUSE_MS,
+      tags: TAGS,
+      keys: topic.type === 'FIFO' ? KEYS : undefined,
+      delayMsMax: topic.type === 'DELAY' ? DELAY_MS_MAX : undefined,
+      // A broker that ends while it delivers delayed messages may repeat them.
+      isOnce: isOnce && topic.type !== 'DELAY',
+      ...own,
+    };
+    return new Sending(this.#access.runtime, client, plan, this.#write);
+  }
+
+  async startGroup(topic: TopicPlan, plan: ConsumerPlan): Promise<void> {
+    const group = { topic, plan, members: [], hangsMs: [] };
+    for (let count = 0; count < plan.members; count++) await this.addMember(group);
+    this.groups.push(group);
+  }
+
+  async addMember(group: RunningGroup): Promise<void> {
+    group.members.push((await this.startMember(group, this.#access.runtime)).client);
+  }
+
+  /** It is not among the `members` of its group. */
+  async startMember({ topic, plan, hangsMs }: RunningGroup, runtime: Runtime) {
+    const member = `${plan.kind}#${this.#count++}`;
+    const receiving = {
+      ...plan,
+      member,
+      topic: topic.name,
+      withinMs: WITHIN_MS,
+      isMoody: true,
+      hangsMs,
+    };
+    const client = await startReceiving({ ...this.#access, runtime }, receiving, this.#write);
+    return { member, client };
+  }
+
+  async stopGroup(group: RunningGroup): Promise<void> {
+    this.groups.splice(this.groups.indexOf(group), 1);
+    await Promise.all(group.members.splice(0).map((member) => member.close()));
+  }
+
+  /** A new group that reads the whole topic as fast as it can, and is promised no time. */
+  readAll(topic: string, group: string): Promise<ConsumingClient> {
+    const plan = { kind: 'node', group, member: group, topic, from: 'first' } as const;
+    return startReceiving(this.#access, plan, this.#write);
+  }
+}

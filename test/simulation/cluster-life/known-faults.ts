@@ -1,0 +1,308 @@
+/**
+ * Faults of today's design, which docs/internals/known-gaps.md lists for users. A life may show them.
+ * Each row excuses as little as it can, from the history alone, and names a seed that shows it. Once
+ * that seed stops showing it, a test fails, and the row must go.
+ */
+import { type FaultName, faults } from '../../cluster/faults.ts';
+import { findChange, type Rule, type Violation } from '../../history/checker.ts';
+import { ABSENT, type EventOf } from '../../history/events.ts';
+import { type History, type Message, type Subscription, wants } from '../../history/history.ts';
+import type { ChangeName } from './changes.ts';
+import { expiryOf } from './old-topics.ts';
+import { TOPICS_FOR_STANDBY } from './world.ts';
+
+interface KnownFault {
+  /** Absent if lives show it too seldom. Then `known-faults.test.ts` shows it. */
+  readonly seed?: number;
+  readonly rules: readonly Rule[];
+  readonly explains: (violation: Violation, history: History) => boolean;
+}
+
+/** A skipped message also makes the reports about its group wrong. */
+const SKIPS: readonly Rule[] = ['lost', 'lag too low', 'healthy but stuck'];
+/** For so long after a fault, a name server or a client may lack a broker group. */
+const STALE_MS = 65_000;
+/** A frozen server may wake up, and an election may end, this long after its fault. */
+const SETTLE_MS = 10_000;
+const SPARE_ROUTES = /^(?:proxy|replica|controller|answers|sites) /;
+const STANDBY_FAULT: FaultName =
+  'broker group of the standby killed, and its name servers restarted';
+const BACKLOG: ChangeName = 'backlog read under a quota';
+const LAYOUT_CHANGES: readonly ChangeName[] = [
+  'more queues',
+  'fewer queues',
+  'broker group added',
+  'broker group removed',
+  'topic deleted and made again',
+];
+
+const table = {
+  'a new group gets messages from before its start': {
+    seed: 35,
+    rules: ['too old'],
+    explains: forEachMessage(({ send }, { first }, history) => {
+      if (pops(first)) return true;
+      const before = history.all('disturbed').filter(({ askedMs }) => askedMs < send.atMs);
+      // New queues are young in an old topic too.
+      return (
+        before.some(changesLayout) || !before.some(({ what }) => what === expiryOf(send.topic))
+      );
+    }),
+  },
+
+  'a new group skips messages of a broker group that it has not asked yet': {
+    rules: SKIPS,
+    explains: forEachMessage(
+      (message, { first }, history) =>
+        first.from === 'last' &&
+        pops(first) &&
+        !hadReadThere(history, first, message, message.send.atMs) &&
+        // A group that never gets anything from there has another fault.
+        hadReadThere(history, first, message, Infinity),
+    ),
+  },
+
+  'lag leaves out a broker group that the group has not asked yet': {
+    seed: 149,
+    rules: ['lag too low'],
+    explains: (violation, history) =>
+      forEachMessage(
+        (message, { first }) => !hadReadThere(history, first, message, violation.answer?.askedMs),
+      )(violation, history),
+  },
+
+  'reports leave out a broker group that a name server lacks': {
+    seed: 101,
+    rules: ['lag too low'],
+    explains: ({ answer }, history) => isAfterFault(history, answer?.askedMs ?? 0),
+  },
+
+  'running consumers skip messages of a topic that was made again': {
+    seed: 101,
+    rules: [...SKIPS, 'late'],
+    explains: forEachMessage(({ send }, { first }, history) =>
+      history
+        .deletionsOf('topic', send.topic)
+        .some(({ askedMs, atMs }) => first.atMs < atMs && askedMs < send.atMs),
+    ),
+  },
+
+  'a change misses a broker group that is away': {
+    seed: 101,
+    rules: ['change missed', 'undeleted'],
+    explains({ answer, messages: [message] }, history) {
+      if (answer?.type === 'seen' && !agreesWithMaster(history, answer)) return false;
+      const asked =
+        answer?.type === 'seen'
+          ? [findChange(history, answer)]
+          : history.deletionsOf('topic', message?.send.topic ?? '');
+      return asked.some((change) => change && isAfterFault(history, change.askedMs));
+    },
+  },
+
+  'offsets outlive the deletion of their group at a broker group that is away': {
+    seed: 249,
+    rules: SKIPS,
+    explains: forEachMessage(({ send }, { first }, history) =>
+      history
+        .deletionsOf('group', first.group)
+        .filter(({ atMs }) => send.atMs < atMs && atMs <= first.atMs)
+        .some(({ askedMs }) => isAfterFault(history, askedMs)),
+    ),
+  },
+
+  'a topic that is made again gets the waiting messages of the deleted one': {
+    seed: 125,
+    rules: ['undeleted'],
+    explains: ({ messages }) =>
+      messages.every((it) => it.send.dueMs !== undefined || it.acknowledged?.isPending),
+  },
+
+  'a group that is made again gets the waiting retries of the deleted one': {
+    seed: 109,
+    rules: ['too old'],
+    explains: forEachMessage(({ deliveries }, { first }) =>
+      deliveries.some((it) => it.hasFailed && it.group === first.group && it.atMs < first.atMs),
+    ),
+  },
+
+  'the name server of a standby hides a broker group of the primary': {
+    seed: 1388,
+    rules: ['late', 'disordered'],
+    explains: ({ messages }, history) =>
+      listBetween(history, messages).some(
+        ({ what }) => what === STANDBY_FAULT || what === TOPICS_FOR_STANDBY,
+      ),
+  },
+
+  'an added broker group gets no settings of consumer groups': {
+    seed: 149,
+    rules: ['change missed', 'disordered'],
+    explains({ answer, messages, subscription }, history) {
+      const isAdded = (group: string | undefined): boolean => group !== undefined && group > 'c';
+      if (answer?.type === 'seen') return answer.kind === 'group' && isAdded(answer.where);
+      const isThere = messages.every((it) => isAdded(placeOf(it)?.brokerGroup));
+      return isThere && isBehindProxy(subscription) && history.all('disturbed').length > 0;
+    },
+  },
+
+  'the Node producer scatters the messages of a key': {
+    seed: 35,
+    rules: ['disordered'],
+    explains: ({ messages }) => isSentBy(messages, 'node') && areInTwoQueues(messages),
+  },
+
+  'a group that nobody has created reads a FIFO topic out of order': {
+    seed: 18,
+    rules: ['disordered'],
+    explains: ({ subscription, messages: [earlier] }, history) =>
+      isBehindProxy(subscription) &&
+      !history
+        .all('changed')
+        .some(
+          ({ name, state, atMs }) =>
+            name === subscription?.first.group &&
+            state !== ABSENT &&
+            atMs < (earlier?.send.atMs ?? 0),
+        ),
+  },
+
+  'a key changes its queue when queues or broker groups come and go': {
+    seed: 33,
+    rules: ['disordered'],
+    explains: ({ messages }, history) =>
+      areInTwoQueues(messages) && listBetween(history, messages).some(changesLayout),
+  },
+
+  'a member with an older filter passes what a newer member wants': {
+    seed: 32,
+    rules: [...SKIPS, 'disordered'],
+    explains: forEachMessage(({ send }, { members }, history) =>
+      members.some((it) => !wants(it, send) && !hadLeft(history, it, send.atMs)),
+    ),
+  },
+
+  'the Node producer stores a message twice if its answer is lost': {
+    seed: 113,
+    rules: ['twice'],
+    explains: ({ messages }, history) =>
+      isSentBy(messages, 'node') && messages.every((it) => isSentInDisturbance(history, it)),
+  },
+
+  'a slow handler of the Node consumer holds up its queue': {
+    seed: 97,
+    rules: ['late'],
+    explains: ({ messages, subscription }, history) =>
+      subscription?.first.member.startsWith('node#') === true &&
+      listBetween(history, messages).some(({ what }) => what === 'one handler hangs'),
+  },
+
+  'a group with a backlog takes the whole quota of a topic': {
+    seed: 53,
+    rules: ['late'],
+    explains: forEachMessage(
+      (message, _, history) =>
+        listBetween(history, [message]).some(({ what }) => what === BACKLOG) &&
+        history.subscriptions.some(
+          ({ first }) => first.topic === message.send.topic && first.group.includes('replay'),
+        ),
+    ),
+  },
+} as const satisfies Record<string, KnownFault>;
+
+export type KnownFaultName = keyof typeof table;
+export const knownFaults: Readonly<Record<KnownFaultName, KnownFault>> = table;
+
+export function findKnownFault(violation: Violation, history: History): KnownFaultName | undefined {
+  return (Object.keys(knownFaults) as KnownFaultName[]).find((name) => {
+    const { rules, explains } = knownFaults[name];
+    return rules.includes(violation.rule) && explains(violation, history);
+  });
+}
+
+/** A report is wrong for a known reason if that explains any message that it misses. */
+function forEachMessage(
+  explains: (message: Message, subscription: Subscription, history: History) => boolean,
+): KnownFault['explains'] {
+  return ({ messages, subscription }, history) =>
+    subscription !== undefined && messages.some((it) => explains(it, subscription, history));
+}
+
+/** As anybody was told it. */
+function placeOf({ acknowledged, deliveries }: Message) {
+  return acknowledged?.place ?? deliveries.find(({ place }) => place !== undefined)?.place;
+}
+
+/** Copies count too. Messages in removed queues have no known place. */
+function areInTwoQueues(messages: readonly Message[]): boolean {
+  if (messages.some((it) => placeOf(it) === undefined)) return true;
+  const queues = messages
+    .flatMap(({ acknowledged, deliveries }) => [acknowledged, ...deliveries])
+    .flatMap((event) => (event?.place ? `${event.place.brokerGroup}/${event.place.queueId}` : []));
+  return new Set(queues).size > 1;
+}
+
+/** Whether the group had got any message from the broker group of this one. */
+function hadReadThere(
+  history: History,
+  { group, askedMs = 0 }: EventOf<'subscribed'>,
+  message: Message,
+  untilMs = 0,
+): boolean {
+  const there = placeOf(message)?.brokerGroup;
+  const isEarlier = (it: EventOf<'delivered'>): boolean =>
+    it.group === group && askedMs <= it.atMs && it.atMs < untilMs;
+  return history.messages
+    .values()
+    .some((it) => it.deliveries.some(isEarlier) && placeOf(it)?.brokerGroup === there);
+}
+
+function hadLeft(history: History, { member }: EventOf<'subscribed'>, untilMs: number): boolean {
+  return history.all('left').some((it) => it.member === member && it.atMs < untilMs);
+}
+
+function isSentInDisturbance(history: History, { send, acknowledged, refused }: Message): boolean {
+  const answerMs = (acknowledged ?? refused)?.atMs ?? Infinity;
+  return history
+    .all('disturbed')
+    .some((it) => !it.isHarmless && it.askedMs <= answerMs && send.atMs < it.atMs + SETTLE_MS);
+}
+
+function changesLayout({ what }: EventOf<'disturbed'>): boolean {
+  return LAYOUT_CHANGES.some((it) => it === what);
+}
+
+function isSentBy([message]: readonly Message[], kind: string): boolean {
+  return message?.send.client.startsWith(`${kind}#`) ?? false;
+}
+
+function pops({ member }: EventOf<'subscribed'>): boolean {
+  return /^(?:grpc|http|node-pop)#/.test(member);
+}
+
+function isBehindProxy(subscription: Subscription | undefined): boolean {
+  return /^(?:grpc|http)#/.test(subscription?.first.member ?? '');
+}
+
+/** The disturbances that may have changed a route between the sends of two messages. */
+function listBetween(history: History, [earlier, later = earlier]: readonly Message[]) {
+  const fromMs = (earlier?.send.atMs ?? 0) - STALE_MS;
+  const untilMs = later?.send.atMs ?? 0;
+  return history.all('disturbed').filter((it) => it.atMs > fromMs && it.askedMs < untilMs);
+}
+
+/** The place of a name server's answer begins with the broker group that it is about. */
+function agreesWithMaster(history: History, { name, state, where }: EventOf<'seen'>): boolean {
+  const [group] = where.split(' ');
+  return history
+    .all('seen')
+    .some((it) => it.where === group && it.name === name && it.state === state);
+}
+
+/** Whether a fault may have taken a broker group or its master from a name server at that time. */
+function isAfterFault(history: History, duringMs: number): boolean {
+  return history
+    .all('disturbed')
+    .filter(({ what }) => what in faults && !SPARE_ROUTES.test(what))
+    .some(({ askedMs, atMs }) => askedMs <= duringMs && duringMs < atMs + STALE_MS);
+}

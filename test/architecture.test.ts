@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { layers, mayImport } from '../tools/architecture.ts';
+import { componentOf, folderOf, layers, mayImport } from '../tools/architecture.ts';
 import { drawLayers, layersPage, withLayers } from '../tools/diagram.ts';
 import { violations } from '../tools/import-check.ts';
 import { importsOf } from '../tools/imports.ts';
@@ -48,9 +48,7 @@ test.each([
 ])('servers decompress bodies only with inflateInTurn: no new use of %s', (pattern, allowed) => {
   const components: readonly string[] = layers.flat();
   const users = tree
-    .filter(
-      ({ path }) => components.includes(path.split('/')[0] ?? '') && /(?<!\.test)\.ts$/.test(path),
-    )
+    .filter(({ path }) => components.includes(componentOf(path)) && /(?<!\.test)\.ts$/.test(path))
     .filter(({ text }) => pattern.test(text));
   expect(users.map(({ path }) => path).sort()).toEqual(allowed);
 });
@@ -104,9 +102,9 @@ describe('the check finds', () => {
     ],
     [
       'what is exported again',
-      'config/a.ts',
-      "export * from '../protocol/mod.ts';",
-      'config/a.ts imports protocol/, which is not below config/',
+      'runtime/config/a.ts',
+      "export * from '../../protocol/mod.ts';",
+      'runtime/config/a.ts imports protocol/, which is not below config/',
     ],
     [
       'an import in an expression',
@@ -134,14 +132,14 @@ describe('the check finds', () => {
     ],
     [
       'a way past the door from a bench',
-      'bench/a.ts',
-      "import { a } from '../store/append.ts';",
-      'bench/a.ts imports ../store/append.ts: use the door, mod.ts',
+      'test/bench/a.ts',
+      "import { a } from '../../store/append.ts';",
+      'test/bench/a.ts imports ../../store/append.ts: use the door, mod.ts',
     ],
     [
       'tests in what is shipped',
       'store/a.ts',
-      "import { a } from './simulation/mod.ts';",
+      "import { a } from '../test/simulation/mod.ts';",
       'store/a.ts imports simulation/, which is not below store/',
     ],
     [
@@ -205,10 +203,16 @@ describe('the check finds', () => {
       'store/a.ts uses node:fs: take it from the Runtime',
     ],
     [
+      'the machine in a component inside the folder of a program',
+      'cli/migrate/plan/a.ts',
+      "import { open } from 'node:fs/promises';",
+      'cli/migrate/plan/a.ts uses node:fs/promises: take it from the Runtime',
+    ],
+    [
       'TLS beside its files',
-      'remoting/a.ts',
+      'network/remoting/a.ts',
       "import { connect } from 'node:tls';",
-      'remoting/a.ts uses node:tls: take it from the Runtime',
+      'network/remoting/a.ts uses node:tls: take it from the Runtime',
     ],
     [
       'a package in the wrong place',
@@ -251,7 +255,7 @@ describe('the check lets through', () => {
     ],
     ['a neighbour in the folder', 'store/a.ts', "import { a } from './append.ts';"],
     ['the machine in a machine room', 'runtime/node/a.ts', "import net from 'node:net';"],
-    ['TLS in its files', 'remoting/tls-a.ts', "import { connect } from 'node:tls';"],
+    ['TLS in its files', 'network/remoting/tls-a.ts', "import { connect } from 'node:tls';"],
     ['pure parts of Node', 'store/a.ts', "import { deflateSync } from 'node:zlib';"],
     ['the simulator in a test', 'store/a.test.ts', "import { a } from './simulation/mod.ts';"],
     ['the machine in a test', 'store/a.test.ts', "import { mkdtempSync } from 'node:fs';"],
@@ -287,7 +291,7 @@ test('every form of import is read', () => {
 test('the picture names every component and what it may import', () => {
   const picture = drawLayers();
   for (const name of Object.keys(mayImport)) {
-    expect(picture).toContain(` ${name}`);
+    expect(picture).toContain(` ${folderOf(name)}`);
     expect(layersPage()).toContain(`| \`${name}/\` |`);
   }
   expect(withLayers('# A\n<!-- layers -->\nold\n<!-- /layers -->\nB\n')).toBe(

@@ -16,7 +16,7 @@ const uncommented = (text: string): string =>
 
 /** Shipped sources that do not define the words themselves. */
 const sources: readonly Text[] = readTree()
-  .filter(({ path }) => /^(?:manifest|operator|cli|kubectl|local|migrate)\/.*\.ts$/.test(path))
+  .filter(({ path }) => /^(?:manifest|operator|cli|local)\/.*\.ts$/.test(path))
   .filter(({ path }) => !path.startsWith(VOCABULARY))
   .filter(({ path }) => !path.endsWith('.test.ts') && !path.includes('/fixtures/'))
   .map(({ path, text }) => ({ path, text: uncommented(text) }));

@@ -1,5 +1,6 @@
 /** Rules about source files: their length and number, their headers, doors and words. */
 import { posix } from 'node:path';
+import { componentOf } from '../architecture.ts';
 import { eachFile, isDoor, isTest, place, type Rule } from './rule.ts';
 
 /** Far above the usual length: a file of this size has almost surely two jobs. */
@@ -93,7 +94,7 @@ export const wholeTests: Rule = eachFile('.test.ts', ({ path, text }) => {
 export const addresses: Rule = (files) => {
   const owners = new Map<string, string>();
   return files.flatMap(({ path, text }) => {
-    const isHelper = path.startsWith('test/') && path.endsWith('.ts');
+    const isHelper = componentOf(path) === 'test' && path.endsWith('.ts');
     if (!isTest(path) && !isHelper) return [];
     const subnets = new Set(text.match(/\b127\.(?!0\.0\.)\d+\.\d+/g));
     return [...subnets].flatMap((subnet) => {

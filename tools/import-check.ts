@@ -86,14 +86,24 @@ function wrongPart(path: string, resolved: string): string[] {
     const inner = path.slice(folder.length + 1);
     const target = resolved.slice(folder.length + 1);
     if (isAlsoAllowed?.(inner, target) === true) return [];
-    const [part = '', ...deeper] = inner.split('/');
-    const [other = ''] = target.split('/');
-    const isPart = Object.hasOwn(below, part);
-    // Files that are not parts combine the parts. A folder that is missing in the table is a mistake.
-    if (other === part || (!isPart && deeper.length === 0)) return [];
-    if (isPart && below[part]?.includes(other) === true) return [];
-    return [`${path} imports ${folder}/${other}, which is not below ${folder}/${part}`];
+    const wrong = partsOutOfOrder(inner, target, below);
+    if (wrong === undefined) return [];
+    return [`${path} imports ${folder}/${wrong.other}, which is not below ${folder}/${wrong.part}`];
   });
+}
+
+/** Takes two paths inside one folder, and the table of that folder. */
+function partsOutOfOrder(
+  path: string,
+  target: string,
+  below: Readonly<Record<string, readonly string[]>>,
+): { readonly part: string; readonly other: string } | undefined {
+  const [part = '', ...deeper] = path.split('/');
+  const [other = ''] = target.split('/');
+  const isPart = Object.hasOwn(below, part);
+  // Files that are not parts combine the parts. A folder that is missing in the table is a mistake.
+  if (other === part || (!isPart && deeper.length === 0)) return undefined;
+  return isPart && below[part]?.includes(other) === true ? undefined : { part, other };
 }
 
 function wrongNeighbour(path: string, target: string, resolved: string): string[] {

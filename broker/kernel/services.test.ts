@@ -74,7 +74,20 @@ test('each stage stops while the parts that it needs still run', () =>
     });
     await broker.close();
     expect(stops).toEqual([
-      ...['admission', 'serving', 'registration', 'lastAnswers', 'role', 'redirected', 'intake'],
-      ...['background', 'server', 'files', 'journal', 'metadata', 'otherBrokers', 'store', 'ports'],
+      'admission',
+      'serving',
+      'registration',
+      'lastAnswers',
+      'role',
+      'redirected',
+      'intake',
+      'background',
+      'server',
+      'files',
+      'journal',
+      'metadata',
+      'otherBrokers',
+      'store',
+      'ports',
     ]);
   }));

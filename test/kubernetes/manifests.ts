@@ -4,6 +4,7 @@ import { stringify } from 'yaml';
 export interface ClusterOptions {
   readonly name?: string;
   readonly namespace?: string;
+  readonly nameServers?: number;
   /** Of each broker set. */
   readonly groups?: number;
   /** The names of the broker sets. */
@@ -38,7 +39,7 @@ export function clusterManifest(options: ClusterOptions = {}): string {
     metadata: { name, namespace },
     spec: {
       auth: { enabled: false },
-      nameServer: { replicas: 1, pod: { terminationGracePeriodSeconds: 5 } },
+      nameServer: { replicas: options.nameServers ?? 1, pod: { terminationGracePeriodSeconds: 5 } },
       brokerSets: (options.sets ?? ['broker']).map((set) => ({
         name: set,
         groups,

@@ -14,15 +14,15 @@ export function journalRoom(accounts: Accounts, diskShares: DiskShares): Feature
     return account && diskShares.slowed.has(account) ? account : undefined;
   };
   return {
-    step(handling, next) {
-      if (!writesJournal(handling)) return next;
+    step(handling, handle) {
+      if (!writesJournal(handling)) return handle;
       return (request) => {
         const { fields } = request.command;
         const account = findSlowed(request.connection.userName, fields['consumerGroup']);
-        if (account === undefined) return next(request);
+        if (account === undefined) return handle(request);
         const commits = (Number(fields['sysFlag']) & PULL_FLAG.commitOffset) !== 0;
-        if (handling.changes === 'offsetByFlag' && !commits) return next(request);
-        return diskShares.wait(account).then(() => next(request));
+        if (handling.changes === 'offsetByFlag' && !commits) return handle(request);
+        return diskShares.wait(account).then(() => handle(request));
       };
     },
 

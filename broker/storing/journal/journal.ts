@@ -151,15 +151,17 @@ export class MetadataJournal implements LogTable {
     const hasLostRecords = this.isOn && this.position > this.#end;
     // The lost part of the log may hold deliveries of delayed messages, which must now be repeated.
     const hasLostDeliveries = hasLostRecords || logOffset < this.#endAsMaster;
-    if (!this.#isMaster && hasLostDeliveries) {
-      for (const { table } of this.#parts.tables.rows) table.goBack?.();
-    }
+    if (!this.#isMaster && hasLostDeliveries) this.#repeatDeliveries();
     this.#endAsMaster = Math.min(this.#endAsMaster, logOffset);
     this.#writer.onLost(logOffset);
     this.#writing = undefined;
     if (hasLostRecords || logOffset < (this.#snapshotEnd ?? 0)) this.forgetSnapshot();
     if (hasLostRecords) this.#moveBackTo(this.#end);
     if (this.#isWriter) for (const topic of cancelled) this.#queueChanges.planDeletion(topic);
+  }
+
+  #repeatDeliveries(): void {
+    for (const { table } of this.#parts.tables.rows) table.goBack?.();
   }
 
   // On a replica

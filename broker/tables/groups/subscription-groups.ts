@@ -83,8 +83,8 @@ export class SubscriptionGroups {
     const fresh = wanted
       .map(({ groupName }) => groupName)
       .filter((name) => !this.#groups.has(name));
-    if (fresh[0] !== undefined)
-      this.#limits.groups(this.size + fresh.length, fresh[0], 'administrator');
+    if (fresh[0] === undefined) return;
+    this.#limits.groups(this.size + fresh.length, fresh[0], 'administrator');
   }
 
   put(config: SubscriptionGroupConfig): void {

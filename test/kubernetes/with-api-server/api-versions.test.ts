@@ -143,6 +143,6 @@ test('after the way back, the old operator manages objects that were applied as 
     earlier,
   );
   await changeTopic('v1alpha1', 'a', 6);
-  await world.server.apply(clusterManifest({ config, groups: 2 }));
+  await world.server.apply(clusterManifest({ config, nameServers: 2 }));
   expect(await pods()).toHaveLength(3);
 });

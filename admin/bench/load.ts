@@ -94,7 +94,10 @@ async function sendAndRead(run: Run): Promise<LoadResult> {
   let count = -1;
   let sinceMs = 0;
   while (deliveries.count < sends.sent && !signal.aborted) {
-    if (deliveries.count > count) [count, sinceMs] = [deliveries.count, clock.monotonicMs()];
+    if (deliveries.count > count) {
+      count = deliveries.count;
+      sinceMs = clock.monotonicMs();
+    }
     if (clock.monotonicMs() - sinceMs >= SILENCE_MS) break;
     await sleep(clock, POLL_MS);
   }

@@ -139,7 +139,8 @@ async function* readBatches(masters: Masters, preview: ResendPreview, signal?: A
     for (const text of identities) batch.taken.add(text);
     if (batch.letters.length < lettersMax && batch.bytes < BATCH_BYTES_MAX) continue;
     yield batch.letters;
-    [batch, lettersMax] = [newBatch(), Math.min(2 * lettersMax, BATCH_LETTERS_MAX)];
+    batch = newBatch();
+    lettersMax = Math.min(2 * lettersMax, BATCH_LETTERS_MAX);
   }
   yield batch.letters;
 }

@@ -20,7 +20,11 @@ export async function readBackwards<T extends { readonly queueOffset: number }>(
     const some = all.filter(({ queueOffset }) => queueOffset >= from);
     // The read has hit its limit and may have missed the last messages of the range. Halve the range.
     if (some.length > count) width = Math.floor((to - from) / 2);
-    else [found, to, width] = [[...some, ...found], from, width * GROWTH];
+    else {
+      found = [...some, ...found];
+      to = from;
+      width *= GROWTH;
+    }
   }
   return found.slice(-count);
 }

@@ -224,7 +224,10 @@ class Scanner<T> {
       const timestamp = lane.entries.at(-1)?.timestamp;
       if (timestamp === undefined) continue;
       const rank = isForwards ? timestamp : -timestamp;
-      if (rank < bestRank) [best, bestRank] = [lane, rank];
+      if (rank < bestRank) {
+        best = lane;
+        bestRank = rank;
+      }
     }
     return best;
   }

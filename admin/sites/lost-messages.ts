@@ -42,7 +42,8 @@ export async function readGroupLosses(
   brokerName: string,
   addresses: Iterable<string>,
 ) {
-  const [losses, silent]: [Loss[], string[]] = [[], []];
+  const losses: Loss[] = [];
+  const silent: string[] = [];
   const answers = Array.from(addresses, (address) =>
     readCopies(connection, address).catch((error: unknown) => {
       if (!(error instanceof NetworkError)) throw error;

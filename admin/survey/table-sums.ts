@@ -175,7 +175,8 @@ export class TableSums {
     }
     row.topics = row.topics.filter((name) => !isRetryTopic(name)).toSorted();
     if (row.lag === 0 && row.topics.some((topic) => this.#hasUncounted(topic, row.group))) {
-      [row.lag, row.lagMs] = [null, null];
+      row.lag = null;
+      row.lagMs = null;
     }
     const deadLetters = this.#topics.get(deadLetterTopic(row.group));
     row.deadLetters = deadLetters === undefined ? 0 : deadLetters.messages;

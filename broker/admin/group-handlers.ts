@@ -63,7 +63,8 @@ export function groupHandlers(parts: GroupParts): Pick<Handlers<typeof brokerReq
 
 /** Each group of a list may be only as large as a request for one group, because it is kept. */
 function requireSmallGroup(config: SubscriptionGroupConfig): void {
-  const [{ length }, { bytesMax }] = [subscriptionGroupConfig.encode(config), bodyLimits.small];
+  const { length } = subscriptionGroupConfig.encode(config);
+  const { bytesMax } = bodyLimits.small;
   if (length <= bytesMax) return;
   const reason = `its settings have ${length} bytes, the limit is ${bytesMax}`;
   throw new Failure('InvalidParameter', `Cannot set group ${config.groupName}: ${reason}`);

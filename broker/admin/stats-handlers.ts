@@ -97,7 +97,9 @@ export function statsHandlers(parts: StatsParts): Pick<Handlers<typeof brokerReq
 function* statsOfAllGroups(parts: StatsParts, isOrder: boolean): Generator<BodyPart> {
   const { topics, groups, offsets, store, address: brokerAddr } = parts;
   const byGroup: Map<string, ConsumeStats[]>[] = [];
-  let [totalDiff, totalInflightDiff, queueCount] = [0, 0, 0];
+  let totalDiff = 0;
+  let totalInflightDiff = 0;
+  let queueCount = 0;
   // Copy the names, because groups may be created while this generator pauses.
   const names = [...groups.names()];
   for (const group of names) {

@@ -99,7 +99,9 @@ class Page {
 
   body(): Buffer {
     const { topics, groups } = this.#parts;
-    const [open, between, close] = ['{"topics":[', '],"groups":[', ']}'];
+    const open = '{"topics":[';
+    const between = '],"groups":[';
+    const close = ']}';
     return Buffer.concat([
       Buffer.from(open),
       ...topics,

@@ -165,7 +165,8 @@ export class SummaryRows {
     const names: string[] = [];
     const waiting: Waiting[] = [];
     const unstarted: Topic[] = [];
-    let [lag, outPerSecond] = [0, 0];
+    let lag = 0;
+    let outPerSecond = 0;
     for (const name of withParent(this.#topicsOf(group, connected), parent)) {
       yield undefined;
       const topic = topics.find(name);

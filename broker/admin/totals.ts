@@ -33,7 +33,8 @@ export function* totals(counted: Counted, key?: string): Generator<Total> {
 }
 
 function totalsOfBroker({ config, sent, delivered, timerCounts }: Counted): Total[] {
-  let [arrived, left] = [0, 0];
+  let arrived = 0;
+  let left = 0;
   for (const [, count] of timerCounts.all()) {
     arrived += count.arrived;
     left += count.delivered;

@@ -16,7 +16,8 @@ export function isOfGroupPort(connection: ServerConnection, groupListenPort: num
 }
 
 export function countPaths(members: Iterable<Member>, groupListenPort: number) {
-  const [direct, relayed] = [new Set<string>(), new Set<string>()];
+  const direct = new Set<string>();
+  const relayed = new Set<string>();
   for (const { clientId, connection } of members) {
     if (connection.local.port === groupListenPort) direct.add(clientId);
     else if (isRelayed(connection, groupListenPort)) relayed.add(clientId);

@@ -58,7 +58,8 @@ export function joiningOfProperties(groupName: string, properties: Properties): 
 
 /** The id that a Java client derives from these settings. Undefined if the settings are missing. */
 export function findClientId(properties: Properties): string | undefined {
-  const [host, instance] = [properties.get('clientIP'), properties.get('instanceName')];
+  const host = properties.get('clientIP');
+  const instance = properties.get('instanceName');
   if (host === undefined || instance === undefined) return undefined;
   const unit = properties.get('unitName') ?? '';
   const kind = properties.get('enableStreamRequestType') === 'true' ? '@STREAM' : '';

@@ -25,7 +25,8 @@ const READS_MAX = 5000;
 const LAGS_A_STEP = 32;
 const REMEMBERED_MAX = 100_000;
 /** Limits chosen so that an offset and a queue id together fit into one safe integer. */
-const [OFFSETS, QUEUE_IDS] = [2 ** 36, 2 ** 17];
+const OFFSETS = 2 ** 36;
+const QUEUE_IDS = 2 ** 17;
 /** A measurement is reused for this time, because a scrape reads one metric after the other. */
 const VALID_MS = 1000;
 
@@ -214,7 +215,8 @@ export class Lags {
     let messages = 0;
     let inflight = 0;
     const nowMs = clock.wallMs();
-    const [uncommitted, undelivered] = [new Oldest(nowMs), new Oldest(nowMs)];
+    const uncommitted = new Oldest(nowMs);
+    const undelivered = new Oldest(nowMs);
     store.readEach(progressIn(this.#parts, topic, group), (progress) => {
       const { brokerOffset, consumerOffset, oldestOffset, pullOffset, queue } = progress;
       messages += brokerOffset - consumerOffset;
@@ -222,7 +224,8 @@ export class Lags {
       uncommitted.see(this.#times.find(queue, oldestOffset, hasMembers));
       if (hasMembers) undelivered.see(this.#times.find(queue, pullOffset, true));
     });
-    const [latencyMs, queueingMs] = [uncommitted.ageMs, undelivered.ageMs];
+    const latencyMs = uncommitted.ageMs;
+    const queueingMs = undelivered.ageMs;
     const labels = {
       consumer_group: group,
       topic: topic.name,

@@ -146,7 +146,8 @@ export class Producers {
     const { userName } = connection;
     const holders = this.#clients.get(clientId) ?? new Map<string, ServerConnection>();
     // Takes over the transaction topics of the client's former connection, which may still be open.
-    const [former, key] = [holders.get(userName), `${userName} ${clientId}`];
+    const former = holders.get(userName);
+    const key = `${userName} ${clientId}`;
     if (former === connection) return;
     const topics = former ? this.#transactionTopics.get(former) : this.#leftTopics.get(key);
     this.#leftTopics.delete(key);

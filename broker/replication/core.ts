@@ -283,7 +283,8 @@ export class ReplicaCore {
 
   #admitSends({ ownId, quorum, replicas }: Facts): Effect[] {
     if (this.#office?.isStandby !== false) return [];
-    const [{ start }, ends] = [this.#office, replicas.ends()];
+    const { start } = this.#office;
+    const ends = replicas.ends();
     // With Raft, count only voters that have a record of this epoch. This ensures that a log with
     // messages always shares an epoch with the next master's log, unless disks were lost.
     const inEpoch = quorum.voters.filter((id) => id === ownId || (ends.get(id) ?? 0) > start);

@@ -20,7 +20,8 @@ import { readLong, writeLong } from '../../protocol/mod.ts';
 import { StoreError } from '../../store/mod.ts';
 import type { Epoch, LogHistory } from './epochs.ts';
 
-const [HANDSHAKE, TRANSFER] = [1, 2];
+const HANDSHAKE = 1;
+const TRANSFER = 2;
 const HELLO_BYTES = 16;
 /** The value of the first flag for `Hello.canBeFenced`. It is sent only to a Gantry master. */
 const CAN_BE_FENCED = 2;

@@ -25,7 +25,8 @@ import type { Prepared } from './comparison/log-fit.ts';
 import type { LinkParts } from './link.ts';
 
 /** The first byte of a TLS handshake and of a ticket. Both replication protocols begin with 0. */
-const [TLS_START, TICKET_START] = [0x16, 0x54];
+const TLS_START = 0x16;
+const TICKET_START = 0x54;
 const TICKET_BYTES = 1 + 32;
 const TICKET_MS = 60_000;
 const TICKETS_MAX = 256;
@@ -70,7 +71,8 @@ export class ReplicaGate {
 
   /** Calls `admit` when the peer has shown the required TLS and ticket. */
   accept(connection: Connection, admit: (one: Connection) => ConnectionEvents): ConnectionEvents {
-    const [{ clock }, tls] = [this.#parts.runtime, this.#tls];
+    const { clock } = this.#parts.runtime;
+    const tls = this.#tls;
     if (tls === undefined && !this.#needsTicket) return admit(connection);
     // Ends the wait for admission. Returns false if the connection was already admitted or refused.
     const leave = (): boolean => {

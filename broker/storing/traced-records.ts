@@ -36,7 +36,8 @@ export class TracedRecords {
 
   indexFrom(logOffset: number): number {
     const records = this.#records;
-    let [low, high] = [0, records.length];
+    let low = 0;
+    let high = records.length;
     if ((records[high - 1]?.logOffset ?? -1) < logOffset) return high;
     while (low < high) {
       const middle = (low + high) >>> 1;

@@ -43,7 +43,10 @@ export class Audit {
     const { clock, log, metrics } = this.#parts;
     metrics.gantry_access_refusals_total.labelled({ check }).add(1);
     const second = Math.floor(clock.monotonicMs() / 1000);
-    if (second !== this.#second) [this.#second, this.#lines] = [second, 0];
+    if (second !== this.#second) {
+      this.#second = second;
+      this.#lines = 0;
+    }
     if (++this.#lines > REFUSALS_A_SECOND_MAX) {
       this.#leftOut++;
       return;

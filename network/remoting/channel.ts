@@ -409,7 +409,10 @@ export abstract class Channel extends Outbox implements PausedInput {
       if (resumed.length > 0 && !this.#mayAccountGoOn()) return false;
     } while (resumed.length > 0 && !this.turn.isLongAt(this.#clock.monotonicMs()));
     if (resumed.length > 0) this.turn.readOn(this);
-    else [this.#resumed, this.#isResumingCostly] = [undefined, false];
+    else {
+      this.#resumed = undefined;
+      this.#isResumingCostly = false;
+    }
     return resumed.length === 0;
   }
 

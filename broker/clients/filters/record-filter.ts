@@ -15,7 +15,8 @@ export function recordFilter(
   evaluate: Evaluate,
 ): RecordFilter {
   let found: PropertyLookup | undefined;
-  let [ofRead, ofMessage] = [0, 0];
+  let ofRead = 0;
+  let ofMessage = 0;
   const counting: PropertyLookup = {
     has: (name) => found?.has(name) === true,
     get(name) {

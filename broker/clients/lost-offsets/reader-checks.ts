@@ -114,7 +114,8 @@ export class ReaderChecks {
   }
 
   noteLookup(connection: ServerConnection, queue: Queue, lookup: Lookups): void {
-    const [reader, key] = [this.#readers.of(connection), queueKeyOf(queue)];
+    const reader = this.#readers.of(connection);
+    const key = queueKeyOf(queue);
     this.#lookups.set(reader, key, { ...this.#lookups.find(reader, key), ...lookup });
   }
 

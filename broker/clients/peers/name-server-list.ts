@@ -51,7 +51,8 @@ export class NameServerList {
   }
 
   #findSource(): NameServerSource | undefined {
-    const [runtime, config] = [this.#runtime, this.#config];
+    const runtime = this.#runtime;
+    const config = this.#config;
     if (usesAddressServer(config)) {
       const { rmqAddressServerDomain: domain, rmqAddressServerSubGroup: subgroup } = config;
       const find = () => askAddressServer(runtime, { domain, subgroup });

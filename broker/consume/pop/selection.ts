@@ -148,7 +148,9 @@ export class Selection {
   }
 
   #loadsStarts(): boolean {
-    const [parts, polls, options] = [this.#parts, this.#polls, this.#options];
+    const parts = this.#parts;
+    const polls = this.#polls;
+    const options = this.#options;
     const wake = (): void => polls.wakeGroup(options.topic.name, options.group);
     const ifLoaded = parts.store.coldReader.openReader(wake);
     if (ifLoaded(() => readStarts(parts, options)) !== LOADING) return false;
@@ -371,7 +373,8 @@ export class Selection {
   }
 
   #loadsOrReads(queue: GroupQueue, stored: ConsumeQueue): boolean {
-    const [{ clock, store }, polls] = [this.#parts, this.#polls];
+    const { clock, store } = this.#parts;
+    const polls = this.#polls;
     if (queue.loadingSinceMs === undefined) {
       if (!store.coldReader.loadsOrReads(query, read, wakerOf(queue, polls))) return false;
       queue.loadingSinceMs = clock.monotonicMs();

@@ -79,7 +79,9 @@ export function measureBacklog(parts: BacklogParts, reader: Reader, range: LogRa
   // A topic's own retention time is exact, so its groups keep nothing beyond that time.
   const needsLog = !isTiered && !(hasOwnRetention && group !== undefined);
   const expired = new Map<number, LogRange>();
-  let [from, count, progress] = [Number.POSITIVE_INFINITY, 0, 0];
+  let from = Number.POSITIVE_INFINITY;
+  let count = 0;
+  let progress = 0;
   store.readEach(queuesOf(topic), (queue) => {
     const offset = findOffset?.(queue);
     progress += offset ?? 0;

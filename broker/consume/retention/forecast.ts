@@ -57,7 +57,8 @@ interface Course {
 
 /** `samples` are sorted by time. Returns undefined if they do not tell. */
 export function forecastOf(samples: readonly Sample[], disk: DiskState): Forecast | undefined {
-  const [first, last] = [samples[0], samples.at(-1)];
+  const first = samples[0];
+  const last = samples.at(-1);
   if (first === undefined || last === undefined) return undefined;
   if (last.atMs - first.atMs < SPAN_MIN_MS) return undefined;
   const course = courseOf(first, last, disk);
@@ -107,7 +108,8 @@ function untilBacklogFills(samples: readonly Sample[], course: Course): Forecast
   const known = samples.flatMap(({ waitedFrom, ...sample }) =>
     waitedFrom === undefined ? [] : [{ ...sample, waitedFrom }],
   );
-  const [first, last] = [known[0], known.at(-1)];
+  const first = known[0];
+  const last = known.at(-1);
   if (first === undefined || last === undefined) return undefined;
   if (last.logEnd - last.waitedFrom <= KEEPING_UP_SHARE * course.sentBytes) return NEVER;
   const spanMs = last.atMs - first.atMs;

@@ -151,7 +151,8 @@ export class Removals {
   ): Promise<void> {
     if (this.#isAsking) return;
     const { role } = this.#parts.group;
-    const [changes, wasLeading] = [role.changes, this.#isLeading];
+    const changes = role.changes;
+    const wasLeading = this.#isLeading;
     this.#isAsking = true;
     const answer = await question().catch((error: unknown) => void requireExpected(error));
     this.#isAsking = false;

@@ -162,7 +162,8 @@ function* large(name: string, file: OpenFile, bytes: number): Generator<Buffer> 
 
 /** `path` is `TOPIC/QUEUE`. Opens all files first, so that they stay readable if a compaction runs. */
 function* compacted(disk: Disk, folder: string, path: string): Generator<Buffer> {
-  const [own, records] = [`compaction/gantry/${path}`, `compaction/compactionLog/${path}`];
+  const own = `compaction/gantry/${path}`;
+  const records = `compaction/compactionLog/${path}`;
   const readState = (): Buffer | undefined =>
     disk.exists(`${folder}/${own}/ready`)
       ? undefined

@@ -141,7 +141,8 @@ function takeFrom(
   // The snapshot of a failed attempt. The next attempt reuses it, so snapshots do not fill the log.
   let unfinished: Mark | undefined;
   const mark = async (lastSum: string | undefined, signal: AbortSignal): Promise<Mark> => {
-    const [former, { keyIds }] = [unfinished, users];
+    const former = unfinished;
+    const { keyIds } = users;
     unfinished = undefined;
     const isUsable = former?.lastSum === lastSum && former?.log.start === store.minOffset;
     if (isUsable && former.log.isUnchanged()) return former;
@@ -181,7 +182,8 @@ function takeFrom(
       servers: serversOf(config),
       tierFolder: isTiering(config) ? tierFolderOf(config) : undefined,
     };
-    const [origin, transfer] = [originOf(config), store.compactedTransfer];
+    const origin = originOf(config);
+    const transfer = store.compactedTransfer;
     const named = { bucket, origin, key, passwordKeyIds, files, manifest, transfer, onWritten };
     return upload({ ...named, owner }, marked.log, backups).catch((error: unknown) => {
       if (error instanceof BucketError) unfinished = marked;

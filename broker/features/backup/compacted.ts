@@ -72,7 +72,8 @@ export function offerOf(
   const fetch: OfferSource['fetch'] = async ({ topic, queueId }, offset) => {
     const object = byPlace.get(`${topic} ${queueId}`)?.objects.find(({ end }) => end > offset);
     if (object === undefined) return Buffer.alloc(0);
-    const [{ keyId }, { sum }] = [backup, object];
+    const { keyId } = backup;
+    const { sum } = object;
     const key = keyOf(backup, backup.start, sum, keyId);
     const bytes = await bucket.find(key);
     if (bytes === undefined || !isIntact({ keyId, previous: '', sum }, bytes)) {
@@ -97,7 +98,8 @@ export async function removeUnusedCompacted(
 ): Promise<void> {
   const folder = folderOf('compacted', origin);
   const used = new Set(backups.map(({ keyId, start }) => `${start} ${keyId}`));
-  const [lastStart, firstMs] = [backups.at(-1)?.start ?? 0, backups[0]?.writtenMs ?? 0];
+  const lastStart = backups.at(-1)?.start ?? 0;
+  const firstMs = backups[0]?.writtenMs ?? 0;
   const unused: string[] = [];
   for await (const page of bucket.list(folder)) {
     const old = page.filter(({ key, writtenMs }) => {
@@ -140,7 +142,9 @@ async function uploadQueue(
 ): Promise<CompactedQueue['objects']> {
   const objects: { end: number; sum: string }[] = [];
   let runs: Buffer[] = [];
-  for (let [end, isDone] = [0, false]; !isDone;) {
+  let end = 0;
+  let isDone = false;
+  while (!isDone) {
     const run = await transfer.read(topic, queueId, end);
     if (run === undefined) throw notNow(topic);
     runs.push(run);

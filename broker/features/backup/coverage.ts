@@ -68,7 +68,8 @@ export function findExpired(
   const last = backups.at(-1);
   if (last === undefined) return { backups: [], parts: [] };
   const timeBefore = (ageMs: number): number => Math.min(last.timeMs - ageMs, cutoffMs(ageMs));
-  const [limitMs, abandonedMs] = [timeBefore(days * DAY_MS), timeBefore(DAY_MS)];
+  const limitMs = timeBefore(days * DAY_MS);
+  const abandonedMs = timeBefore(DAY_MS);
   const recent = backups.filter(({ timeMs }) => timeMs > limitMs);
   const bases = new Set(recent.map(({ followsMs }) => followsMs));
   // Always keep the newest backup from before `limitMs`. If no later backup continues its log, this

@@ -110,7 +110,9 @@ function chainOf(stored: readonly StoredPart[], { base, top }: Span): StoredPart
   }
   const byLink = new Map(stored.map((part) => [linkOf(part), part]));
   const chain: StoredPart[] = [];
-  for (let [link, end] = [top.head, top.end]; end > base.start;) {
+  let link = top.head;
+  let end = top.end;
+  while (end > base.start) {
     const part = byLink.get(link);
     if (part?.end !== end || part.start >= end) {
       throw new DamagedBackup(
@@ -118,7 +120,8 @@ function chainOf(stored: readonly StoredPart[], { base, top }: Span): StoredPart
       );
     }
     chain.push(part);
-    [link, end] = [part.previous, part.start];
+    link = part.previous;
+    end = part.start;
   }
   return chain.reverse();
 }
@@ -140,7 +143,8 @@ async function* readAll(
 }
 
 function cutAt(bytes: Buffer, untilMs: number): typeof WHOLE {
-  const [record, view] = [new ScannedRecord(), viewOf(bytes)];
+  const record = new ScannedRecord();
+  const view = viewOf(bytes);
   for (let recordBytes = 0; ;) {
     const size = record.read(bytes, view, recordBytes, bytes.length);
     if (size <= 0) return { recordBytes, isCut: false };

@@ -17,7 +17,8 @@ export interface LogFolder {
 /** The bytes of the part, if the files have exactly these. */
 export function findDownloaded(log: LogFolder, part: StoredPart): Buffer | undefined {
   const { fileBytes, folder, keys, runtime } = log;
-  const [path, position] = [`${folder}/${fileNameOf(log, part)}`, part.start % fileBytes];
+  const path = `${folder}/${fileNameOf(log, part)}`;
+  const position = part.start % fileBytes;
   if (!runtime.disk.exists(path) || position + part.bytes > fileBytes) return undefined;
   const bytes = Buffer.alloc(part.bytes);
   const file = runtime.disk.open(path, 'read');

@@ -55,7 +55,8 @@ export class HiddenObjects {
 
   /** Another broker sweeps now, and reports its own problem. */
   leave(): void {
-    [this.problem, this.#nextMs] = [undefined, 0];
+    this.problem = undefined;
+    this.#nextMs = 0;
   }
 
   /** Resolves with the reason why an expired object stays. */

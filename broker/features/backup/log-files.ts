@@ -79,7 +79,8 @@ export class LogFiles {
   }
 
   async #check(block: Buffer, start: number): Promise<{ used: number; endsFile: boolean }> {
-    const [record, view] = [new ScannedRecord(), viewOf(block)];
+    const record = new ScannedRecord();
+    const view = viewOf(block);
     for (let used = 0, pauseAt = SLICE_BYTES; ;) {
       const size = record.read(block, view, used, block.length);
       if (size === BLANK) return { used: used + BLANK_BYTES, endsFile: true };

@@ -69,7 +69,8 @@ export class FolderOwner {
    */
   async findResumedMs(bucket: Bucket, log: LogPast, backups: readonly Backup[]) {
     const index = backups.findLastIndex(log.hasEndOf);
-    const [own, next] = [backups[index], backups[index + 1]];
+    const own = backups[index];
+    const next = backups[index + 1];
     if (own === undefined || next === undefined) return undefined;
     const { resumedMs } = (await findManifest(bucket, next)) ?? {};
     const resumed = backups.find(({ timeMs }) => timeMs === resumedMs);

@@ -109,7 +109,8 @@ async function chooseIn(bucket: Bucket, keys: KeyFile, wish: Wish): Promise<Chos
  * function compares the two logs, which needs the encryption keys of both backups.
  */
 async function mayIgnore(bucket: Bucket, keys: KeyFile, restart: Span): Promise<boolean> {
-  const [before, after] = [restart.base.keyId ?? NO_KEY, restart.top.keyId ?? NO_KEY];
+  const before = restart.base.keyId ?? NO_KEY;
+  const after = restart.top.keyId ?? NO_KEY;
   if (keys.lostIds.includes(before)) return true;
   return keys.ids.includes(before) && keys.ids.includes(after) && isSameLog(bucket, restart);
 }

@@ -38,7 +38,8 @@ export class StorePlace {
     const [lastFolder, lastPlace, until, since, value = '', valueSince] = this.#read().split('\n');
     if (lastFolder === folder) this.#retention = { value, sinceMs: Number(valueSince ?? 0) };
     if (lastFolder === folder && lastPlace === place && since) {
-      [this.#movedUntilMs, this.sinceMs] = [Number(until), Number(since)];
+      this.#movedUntilMs = Number(until);
+      this.sinceMs = Number(since);
       return;
     }
     this.sinceMs = store.expiry.nextStoreMs();

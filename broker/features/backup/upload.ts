@@ -81,12 +81,15 @@ export async function upload(
     { start, end },
     followsMs > 0 ? before : undefined,
   );
-  let [at, head, addedBytes] = [last?.end ?? start, last ? linkOf(last) : NO_LINK, 0];
+  let at = last?.end ?? start;
+  let head = last ? linkOf(last) : NO_LINK;
+  let addedBytes = 0;
   while (at < end) {
     const { part, bytes } = await files.readPart({ start: at, previous: head }, end);
     await bucket.write(partKey(origin, { ...part, keyId }), bytes);
     onWritten(bytes.length);
-    [at, head] = [part.end, linkOf(part)];
+    at = part.end;
+    head = linkOf(part);
     addedBytes += bytes.length;
   }
   const known = new Set(backups.map(({ sum }) => sum));

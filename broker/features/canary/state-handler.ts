@@ -58,7 +58,8 @@ export function canaryStateHandler(
 function findState(parts: StateParts, group: string, topic: Topic): CanaryTopicState | undefined {
   const { canaries, findPopped, offsets } = parts;
   const { name, stored } = topic;
-  const [pulled, popped] = [offsets.findVersions(name, group), findPopped(name, group)];
+  const pulled = offsets.findVersions(name, group);
+  const popped = findPopped(name, group);
   const phase = canaries.phaseOf(group, name);
   const isAhead = [...(popped?.values() ?? [])].some(({ ahead }) => ahead !== undefined);
   if (phase === 'ending' && !isAhead && !parts.canaryPulls.isEnding(group, topic)) return undefined;

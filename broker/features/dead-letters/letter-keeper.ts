@@ -133,7 +133,8 @@ export class LetterKeeper {
 
   async #reviewAndMove(reader: LetterReader): Promise<void> {
     const { clock } = this.#parts;
-    const [startMs, releasedEnd] = [clock.monotonicMs(), this.#releasedEnd];
+    const startMs = clock.monotonicMs();
+    const releasedEnd = this.#releasedEnd;
     const queues: LetterQueue[] = [];
     this.#releasedEnd = 0;
     for (const topic of this.#topics.keys()) {

@@ -73,7 +73,8 @@ export class LetterMoves {
   /** Returns true if more letters may be due. */
   async #moveBatch(letters: LetterQueue, end: number): Promise<boolean> {
     const first = letters.queue.servedFrom;
-    let [offset, dropped] = [first, 0];
+    let offset = first;
+    let dropped = 0;
     this.#copiedBytes = 0;
     for (; offset < end && this.#copiedBytes < BATCH_BYTES; offset++) {
       const fate = await this.#moveOne(letters, offset);

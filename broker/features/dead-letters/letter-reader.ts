@@ -78,7 +78,8 @@ export class LetterReader {
   /** The size of the queue's letters from `first` on. */
   async measure(queue: ConsumeQueue, first: number): Promise<number> {
     const run = new QueueEntries();
-    let [offset, bytes] = [first, 0];
+    let offset = first;
+    let bytes = 0;
     const measureSome = (): number => {
       queue.entries(offset, Math.min(ENTRIES_A_READ, queue.maxOffset - offset), run);
       let sum = 0;

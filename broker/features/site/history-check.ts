@@ -52,7 +52,8 @@ export class HistoryCheck {
 
   /** Completes the sentence "the standby …". Undefined if it has just read its bucket, with each key. */
   get failure(): string | undefined {
-    const [last, { keyIds }] = [this.#last, this];
+    const last = this.#last;
+    const { keyIds } = this;
     if (!this.#needsBucket) return undefined;
     if (last?.keyIds !== keyIds.join()) return NOT_READ;
     const isOld = this.#parts.runtime.clock.monotonicMs() - last.endedMs > VALID_MS;
@@ -73,7 +74,8 @@ export class HistoryCheck {
   /** Call this often at a standby. */
   readIfDue(): void {
     const { clock, internalErrors } = this.#parts.runtime;
-    const [last, { keyIds }] = [this.#last, this];
+    const last = this.#last;
+    const { keyIds } = this;
     if (this.#isReading || !this.#needsBucket) return;
     const pauseMs = READ_EVERY_MS[last?.failure === undefined ? 'afterSuccess' : 'afterFailure'];
     if (last?.keyIds === keyIds.join() && clock.monotonicMs() - last.endedMs < pauseMs) return;

@@ -19,7 +19,8 @@ export class LinkLimit {
   }
 
   count(bytes: number): void {
-    const [nowMs, perMs] = [this.#clock.monotonicMs(), this.#bytesPerMs];
+    const nowMs = this.#clock.monotonicMs();
+    const perMs = this.#bytesPerMs;
     const left = this.#excessBytes - (nowMs - this.#countedMs) * perMs;
     this.#excessBytes = perMs === 0 ? 0 : Math.max(left, -BURST_MS * perMs) + bytes;
     this.#countedMs = nowMs;

@@ -63,7 +63,8 @@ export class OtherSite {
   askEvery(periodMs: number): void {
     const nowMs = this.#parts.clock.monotonicMs();
     if (nowMs - this.#askedMs < periodMs) return;
-    const [{ contact }, own] = [this, this.#parts.ownReport()];
+    const { contact } = this;
+    const own = this.#parts.ownReport();
     const epochs = `${own.epoch} ${contact?.report.epoch}`;
     const isSteady = contact?.askedMs === this.#askedMs && epochs === this.#askedAll.epochs;
     const isOneEnough = isSteady && nowMs - this.#askedAll.ms < ASK_ALL_MS;
@@ -80,7 +81,8 @@ export class OtherSite {
   }
 
   async #ask(address: Address, askedMs: number, report: Buffer): Promise<void> {
-    const [client, key] = [this.#parts.client(), formatAddress(address)];
+    const client = this.#parts.client();
+    const key = formatAddress(address);
     if (this.#asking.has(key)) return;
     this.#asking.add(key);
     try {

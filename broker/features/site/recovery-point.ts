@@ -75,7 +75,8 @@ export class RecoveryPoint {
     findDiskError(() => {
       const queue = journalQueue(store);
       if (queue.maxOffset <= queue.minOffset) return;
-      const [idle, offset] = [this.#idle, queue.logOffsetOf(queue.maxOffset - 1)];
+      const idle = this.#idle;
+      const offset = queue.logOffsetOf(queue.maxOffset - 1);
       const isLater = idle !== undefined && idle.logEnd > offset && this.#hasLogOf(idle);
       const found = isLater ? idle.idleAtMs : findMessage(store, offset)?.bornTimestamp;
       if (typeof found === 'number') ms = found;

@@ -65,7 +65,8 @@ export class DiskShares {
 
   wait(account: Account): Promise<void> {
     const { accounts, clock } = this.#parts;
-    const [use, nowMs] = [accounts.diskOf(account), clock.monotonicMs()];
+    const use = accounts.diskOf(account);
+    const nowMs = clock.monotonicMs();
     use.servedMs = Math.min(
       Math.max(use.servedMs, nowMs) + SLOWED.stepMs,
       nowMs + SLOWED.waitMsMax,
@@ -89,7 +90,8 @@ export class DiskShares {
       use.entries < factor * ofEntries
         ? [use.counted + use.added, this.#shareOfLog(use), 'bytes']
         : [use.entries, ofEntries, 'bytes of queues and index'];
-    const [{ tenant }, max] = [use, Math.floor(factor * share)];
+    const { tenant } = use;
+    const max = Math.floor(factor * share);
     accounts.noteRefusal({ limit: 'storedBytes', tenant, max }, held);
     throw new Failure(
       'FlowControl',

@@ -82,7 +82,8 @@ export class LogBytes {
     for (const start of store.rawLog.fileStarts.filter((one) => one < end).reverse()) {
       const file = this.#files.get(start) ?? { next: start, sums: new Map() };
       this.#files.set(start, file);
-      const [{ next }, isOld] = [file, start < this.#recentStart];
+      const { next } = file;
+      const isOld = start < this.#recentStart;
       yield* this.#read(start, file, isOld ? next + leftBytes : end);
       if (isOld) leftBytes -= file.next - next;
     }
@@ -119,7 +120,8 @@ export class LogBytes {
     };
     const end = Math.min(fileEnd, limit, store.writtenEnd);
     const isOutdated = (): boolean => this.#files.get(start) !== file || start < store.minOffset;
-    let [owedBytes, seenEnd] = [0, store.writtenEnd];
+    let owedBytes = 0;
+    let seenEnd = store.writtenEnd;
     while (file.next < end && !isOutdated()) {
       yield (done) => store.logWalk.loads(file.next, done);
       if (isOutdated()) return;
@@ -136,7 +138,8 @@ export class LogBytes {
 
   *#followOwners(): Counting {
     const { accounts, store } = this.#parts;
-    const [before, { prefixes }] = [this.#prefixes ?? [], accounts];
+    const before = this.#prefixes ?? [];
+    const { prefixes } = accounts;
     if (before === prefixes) return;
     const changed = [...onlyIn(before, prefixes), ...onlyIn(prefixes, before)];
     this.#isUnsaved ||= changed.length > 0;

@@ -15,7 +15,8 @@ export function demandOf({ counted, max, usedUpMs }: Use, nowMs: number): number
 
 /** This broker's share of `rate`. Brokers with a low demand get all they ask; the rest is split. */
 export function shareOf(rate: number, otherDemands: readonly number[]): number {
-  let [left, brokers] = [rate, otherDemands.length + 1];
+  let left = rate;
+  let brokers = otherDemands.length + 1;
   for (const demand of otherDemands.toSorted((one, other) => one - other)) {
     if (demand >= left / brokers) break;
     left -= demand;

@@ -31,7 +31,8 @@ export function shareLimit(
         count.totals.set(account, (count.totals.get(account) ?? 0) + amount);
       }
     }
-    const [{ tenant }, used] = [owner.topics, count.totals.get(owner) ?? 0];
+    const { tenant } = owner.topics;
+    const used = count.totals.get(owner) ?? 0;
     if (used < sizeMax * LITTLE) return;
     noteRefusal('tenant.memory', { tenant, table: noun, used });
     throw new Failure(

@@ -50,7 +50,8 @@ export function observeUse(parts: ShownParts, metrics: BrokerMeter, role: { isMa
   const shown = (amountOf: (use: Use) => number) =>
     function* () {
       for (const use of role.isMaster ? usesOf(parts, undefined) : []) {
-        const [{ tenant, limit }, value] = [use, amountOf(use)];
+        const { tenant, limit } = use;
+        const value = amountOf(use);
         yield value < Infinity ? { labels: { tenant, limit }, value } : undefined;
       }
     };

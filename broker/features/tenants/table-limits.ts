@@ -94,7 +94,8 @@ export class TableLimits {
   #require<T>(entries: readonly T[], wantedBy: (entry: T) => readonly Wanted[]): void {
     if (this.#parts.accounts.all.size === 0) return;
     this.followOwners();
-    const [planned, added] = [new Map<Key, number>(), new Map<Use, number>()];
+    const planned = new Map<Key, number>();
+    const added = new Map<Use, number>();
     for (const [key, amount, what] of entries.flatMap(wantedBy)) {
       const use = this.names.findUse(key);
       const growth = amount - (planned.get(key) ?? this.names.amountOf(key));

@@ -38,7 +38,8 @@ export async function findCommonEnd(parts: Readers, master: Address): Promise<nu
   for (const file of store.rawLog.fileStarts.toReversed()) {
     if (!(await isShared(parts, master, store.rawLog.skipHeader(file)))) continue;
     const starts = store.rawLog.recordStarts(file);
-    let [shared, different] = [0, starts.length];
+    let shared = 0;
+    let different = starts.length;
     while (different - shared > 1) {
       const middle = Math.floor((shared + different) / 2);
       if (await isShared(parts, master, starts[middle] ?? file)) shared = middle;

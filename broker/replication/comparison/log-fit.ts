@@ -149,7 +149,8 @@ export function offersLostTail(own: OwnLog, { history, isCopying, isStandby }: M
  * tail. Returns false if this log's first files are gone, because an administrator must then decide.
  */
 function hasBegunApart(own: OwnLog, master: MasterLog): boolean {
-  const [ours, theirs] = [own.epochs.at(-1), master.history?.epochs[0]];
+  const ours = own.epochs.at(-1);
+  const theirs = master.history?.epochs[0];
   if (master.hasSites !== true || own.start > 0 || ours === undefined) return false;
   const isLater = theirs?.start === 0 && generationOf(theirs.epoch) > generationOf(ours.epoch);
   return isLater && isGivenUp(0, own, master);

@@ -40,11 +40,15 @@ function findRecordBefore(store: QueueStore, end: number): number | undefined {
   const queue = journalQueue(store);
   let start = rawLog.fileStarts.findLast((file) => file < end);
   if (start === undefined) return undefined;
-  for (let [low, high] = [Number(queue.minOffset), Number(queue.maxOffset)]; low < high;) {
+  let low = Number(queue.minOffset);
+  let high = Number(queue.maxOffset);
+  while (low < high) {
     const middle = Math.floor((low + high) / 2);
     const offset = queue.logOffsetOf(middle);
-    if (offset < end) [low, start] = [middle + 1, Math.max(start, offset)];
-    else high = middle;
+    if (offset < end) {
+      low = middle + 1;
+      start = Math.max(start, offset);
+    } else high = middle;
   }
   let last: number | undefined;
   for (
@@ -52,7 +56,8 @@ function findRecordBefore(store: QueueStore, end: number): number | undefined {
     start < end && next > start;
     next = rawLog.recordEnd(start)
   ) {
-    [last, start] = [start, next];
+    last = start;
+    start = next;
   }
   return last;
 }

@@ -90,7 +90,8 @@ export class RaftPort {
     const { brokerName: ownName, dLegerSelfId: ownId } = this.#parts.config;
     const describe = (id: string, { brokerName = ownName, group, peers }: Header): string =>
       `"${id}" of "${group}" with the name "${brokerName}" and the peers ${peers}`;
-    const [found, expected] = [describe(to, header), describe(ownId, this.#header)];
+    const found = describe(to, header);
+    const expected = describe(ownId, this.#header);
     const peer = this.#peers.find(({ id }) => id === from && id !== ownId);
     if (peer !== undefined && found === expected) return peer;
     const reason = `it is from "${from}" for ${found}, this is ${expected}. Check brokerName, dLegerGroup, dLegerPeers and dLegerSelfId`;

@@ -219,7 +219,8 @@ export class CopiedTables {
   /** Sets either a group's config or its forbidden bits, without changing the table's version. */
   #setOfGroup<H extends keyof GroupSettings>(name: string, half: H, value: GroupSettings[H]): void {
     const { groups } = this.#tables;
-    const [entry, version] = [groups.entryOf(name), groups.version];
+    const entry = groups.entryOf(name);
+    const version = groups.version;
     if (isDeepStrictEqual(entry?.[half], value)) return;
     groups.setEntry(name, { ...entry, [half]: value });
     groups.adoptVersion(version);

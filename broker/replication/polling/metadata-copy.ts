@@ -82,7 +82,8 @@ export class MetadataCopy {
 
   async #copyAll(): Promise<void> {
     const { client, clock, log } = this.#parts;
-    const [address, copy] = [this.#master, this.#copy];
+    const address = this.#master;
+    const copy = this.#copy;
     if (!this.#timer || this.#round || !address || !copy) return;
     const isFollowed = (): boolean => this.#round === master;
     const master: PolledMaster = { client, clock, address, isFollowed };

@@ -99,7 +99,8 @@ export class ReplicaState {
 
   /** Notes that the log continues outside its group from here. Returns false if already noted. */
   noteExit(): boolean {
-    const [epoch, offset] = [this.epochs.last?.epoch, this.#store.writtenEnd];
+    const epoch = this.epochs.last?.epoch;
+    const offset = this.#store.writtenEnd;
     if (epoch === undefined || offset >= this.exitOffset) return false;
     this.note({ exit: { epoch, offset } });
     return true;

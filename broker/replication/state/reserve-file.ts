@@ -12,7 +12,8 @@ export function replaceWithReserve(
   text: string,
   mayUseReserve = true,
 ): void {
-  const [reserve, former] = [`${path}.spare`, `${path}.bak`];
+  const reserve = `${path}.spare`;
+  const former = `${path}.bak`;
   const failure = findDiskError(() => replaceFile(disk, path, text));
   if (failure === undefined) {
     // Reserve twice the size, so that most elections need no additional sync.
@@ -35,7 +36,8 @@ export function replaceWithReserve(
 
 /** Finishes a swap that a crash interrupted. Throws `DiskError`. */
 export function finishReplacing(disk: Disk, path: string): void {
-  const [reserve, former] = [`${path}.spare`, `${path}.bak`];
+  const reserve = `${path}.spare`;
+  const former = `${path}.bak`;
   // RocketMQ also writes `NAME.bak`. Only a reserve with content proves that a swap had begun.
   if (disk.exists(path) || !disk.exists(former) || readText(disk, reserve).trim() === '') return;
   move(disk, reserve, path);

@@ -99,7 +99,8 @@ export class KeyFile {
     }
     if (keys.length === 0) throw this.#unusable(`it has no key, ${EXPECTED}`);
     this.#take(keys);
-    [this.#text, this.lostIds] = [text, lostIds];
+    this.#text = text;
+    this.lostIds = lostIds;
     return true;
   }
 

@@ -73,7 +73,8 @@ export class PasswordKeys {
   /** Returns whether the keys have changed. On a `StoreError`, the old keys stay. */
   reload(): boolean {
     const hasNewFile = this.#reloadFile();
-    const [before, passwords] = [this.#passwords, this.#findPasswords()];
+    const before = this.#passwords;
+    const passwords = this.#findPasswords();
     if (JSON.stringify(passwords) === JSON.stringify(before)) return hasNewFile;
     this.#seen = [...new Set([...this.#seen, ...passwords])].slice(-DERIVED_MAX / 2);
     this.#passwords = passwords;

@@ -79,7 +79,8 @@ export class Owners {
 
   /** Whether the users share a granted topic. Both also need a rule for it, as anyone can grant. */
   #shareTopic(producerName: string, consumerName: string): boolean {
-    const [producer, consumer] = [this.#users.find(producerName), this.#users.find(consumerName)];
+    const producer = this.#users.find(producerName);
+    const consumer = this.#users.find(consumerName);
     // A user without a tenant needs no grant.
     if (producer?.tenant === undefined || consumer?.tenant === undefined) return true;
     return [producer, consumer]

@@ -14,7 +14,9 @@ import type { Users } from './users.ts';
 
 const KEY = 'authentication';
 /** The values of the note, a storage format. Only `off` takes `enforced` back. */
-const [ENFORCED, LOG_ONLY, OFF] = ['enforced', 'logOnly', 'off'];
+const ENFORCED = 'enforced';
+const LOG_ONLY = 'logOnly';
+const OFF = 'off';
 
 interface SecuredParts {
   readonly clock: Pick<Clock, 'endOfTurn'>;

@@ -397,7 +397,8 @@ function requireRoom(users: Users, name: string, policies: readonly Policy[]): v
 
 /** The administrators of a tenant see only its users. */
 function findShown(users: Users, command: Command, name: string): KnownUser | undefined {
-  const [user, tenant] = [users.find(name), findAdministered(command)];
+  const user = users.find(name);
+  const tenant = findAdministered(command);
   return tenant === undefined || user?.tenant === tenant ? user : undefined;
 }
 

@@ -290,7 +290,8 @@ export class Users {
   }
 
   #noteKeys(name: string): void {
-    const [byForm, stored] = [this.#namesByForm, this.#stored.get(name)];
+    const byForm = this.#namesByForm;
+    const stored = this.#stored.get(name);
     for (const [form, names] of byForm) {
       if (!names.delete(name) || names.size > 0) continue;
       byForm.delete(form);

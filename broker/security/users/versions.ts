@@ -46,7 +46,8 @@ export function afterChange(
   let version = Math.max(Math.floor(nowMs), before.deleted + 1);
   for (const seen of versions.values()) version = Math.max(version, seen + 1);
   if (user === undefined) return { deleted: version + 1 };
-  const [old, parts] = [partsOf(before.user), partsOf(user)];
+  const old = partsOf(before.user);
+  const parts = partsOf(user);
   if (before.user === undefined) {
     for (const part of [CREATED, ...SETTINGS]) versions.set(part, version);
   }
@@ -74,7 +75,8 @@ export function merge(ours: UserState, theirs: UserState): UserState {
 }
 
 function mergeParts(own: StoredUser | undefined, other: StoredUser): StoredUser {
-  const [parts, offered] = [partsOf(own), partsOf(other)];
+  const parts = partsOf(own);
+  const offered = partsOf(other);
   const versions = new Map(own?.versions);
   for (const [part, version] of other.versions ?? []) {
     const lead = version - (versions.get(part) ?? 0);
@@ -109,7 +111,8 @@ export function isOlder(user: StoredUser): boolean {
 
 /** Ignores the versions of the users, and the order of their rules. */
 export function isSameUser(one: StoredUser | undefined, other: StoredUser | undefined): boolean {
-  const [left, right] = [partsOf(one), partsOf(other)];
+  const left = partsOf(one);
+  const right = partsOf(other);
   const names = [...left.keys(), ...right.keys()];
   return names.every((part) => textOf(left, part) === textOf(right, part));
 }

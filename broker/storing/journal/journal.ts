@@ -227,7 +227,8 @@ export class MetadataJournal implements LogTable {
     if (this.#isMaster || !this.isOn) return;
     const { awaitsRepair } = store.rawLog.pendingRecords(journalQueue(store));
     if (this.#readAll() && !awaitsRepair && !store.holdsAppends) return;
-    const [{ position }, nowMs] = [this, clock.monotonicMs()];
+    const { position } = this;
+    const nowMs = clock.monotonicMs();
     if (this.#blocked.position !== position) this.#blocked = { position, sinceMs: nowMs };
     if (isLossAccepted && nowMs - this.#blocked.sinceMs >= REPAIR_MS_MAX) return;
     throw new DiskError('Other', 'Cannot read the metadata journal: it waits for a repair');
@@ -477,7 +478,8 @@ export class MetadataJournal implements LogTable {
     const { metadata, store, tables } = this.#parts;
     for (;;) {
       yield;
-      const [offset, logEnd] = [this.#doneOffset, store.appendedEnd];
+      const offset = this.#doneOffset;
+      const logEnd = store.appendedEnd;
       if (offset === metadata.journalOffset) continue;
       while (Math.min(store.checkpointEnd, store.confirmOffset) < logEnd) yield;
       for (const { table } of tables.rows) table.settle?.(store);

@@ -121,8 +121,10 @@ export function userLines(users: ChangingUsers): LineFormat<UserTable, TableChan
     apply(content, lines) {
       const all = <V>(entriesOf: (line: TableChange) => readonly Entry<V>[] | undefined) =>
         lines.flatMap((line) => entriesOf(line) ?? []);
-      const [groups, deleted] = [all((it) => it.brokerGroups), all((it) => it.deletedUsers)];
-      const [tenants, stored] = [all((it) => it.tenants), all((it) => it.users)];
+      const groups = all((it) => it.brokerGroups);
+      const deleted = all((it) => it.deletedUsers);
+      const tenants = all((it) => it.tenants);
+      const stored = all((it) => it.users);
       return {
         access: withEntries(
           content.access,

@@ -109,7 +109,8 @@ export class LinedFile<T extends Versioned, L extends Line> implements SavedFile
 
   async save(table: T): Promise<void> {
     const content = this.#withVersion(table);
-    const [from, to] = [this.#saved, content.dataVersion];
+    const from = this.#saved;
+    const to = content.dataVersion;
     this.#saved = undefined;
     const line = this.#format.takeLine({ from: from ?? noVersion, to });
     // A slave may go back to its master's version. Lines must not form a circle.

@@ -146,7 +146,8 @@ export class MetadataFile<T> implements SavedFile<T> {
   copyToFallback(): void {
     if (!this.#isWhole || !this.#isAhead) return;
     const { disk } = this.#parts;
-    const [bytes, modifiedMs] = [readBytes(disk, this.path), disk.modifiedMs(this.path)];
+    const bytes = readBytes(disk, this.path);
+    const modifiedMs = disk.modifiedMs(this.path);
     if (verifyChecksum(bytes, modifiedMs) === 'damaged') return;
     replaceFile(disk, this.#fallbackPath, bytes, modifiedMs);
     this.#isAhead = false;

@@ -125,7 +125,8 @@ export class SubscriptionGroups {
   }
 
   entryOf(group: string): GroupSettings | undefined {
-    const [config, forbidden] = [this.#groups.get(group), this.#forbidden.get(group)];
+    const config = this.#groups.get(group);
+    const forbidden = this.#forbidden.get(group);
     return config === undefined && forbidden === undefined ? undefined : { config, forbidden };
   }
 

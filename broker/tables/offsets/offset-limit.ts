@@ -90,7 +90,8 @@ export class OffsetLimit {
   }
 
   #refuse(name: string, what: string): never {
-    const [offsets, allowed] = [this.#count(), this.#allowed];
+    const offsets = this.#count();
+    const allowed = this.#allowed;
     this.#parts.noteRefusal('consumerGroupsMax', { name, offsets, allowed });
     throw new Failure(
       'NoPermission',

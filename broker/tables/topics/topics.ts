@@ -116,7 +116,8 @@ export class Topics {
 
   requireRoom(wanted: readonly WantedTopic[], creator: Creator): void {
     if (creator !== 'move') this.#limits.requireAllowed(wanted);
-    let [size, queueCount] = [this.size, this.#queueCount];
+    let size = this.size;
+    let queueCount = this.#queueCount;
     for (const [name, queues] of wanted) {
       const present = this.#byName.get(name)?.queuesMax;
       if (present === undefined) this.#limits.topics(++size, name, creator);

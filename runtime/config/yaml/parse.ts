@@ -153,8 +153,10 @@ class Walk {
     };
     this.#open.add(whole);
     for (const [index, item] of items.entries()) {
-      if (isPair(item)) [item.key, item.value] = [requirePlainKey(add(item.key)), add(item.value)];
-      else items[index] = add(item);
+      if (isPair(item)) {
+        item.key = requirePlainKey(add(item.key));
+        item.value = add(item.value);
+      } else items[index] = add(item);
     }
     this.#open.delete(whole);
   }

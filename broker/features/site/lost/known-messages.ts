@@ -71,7 +71,8 @@ export class KnownMessages {
 
   /** Returns log offsets, newest first. They include messages whose key only has the same hash. */
   #search(topic: string, key: string, hitsMax: number): number[] {
-    const [store, bytes] = [this.#store, Buffer.from(key)];
+    const store = this.#store;
+    const bytes = Buffer.from(key);
     if (!store.topicNames.has(topic)) return [];
     const hash = store.keys.hashOf(store.topic(topic), bytes, 0, bytes.length);
     return store.keys.findNewest(hash, 0, hitsMax).toReversed();
@@ -92,7 +93,8 @@ export class KnownMessages {
  * property.
  */
 export function originOf({ properties, record }: LostRecord): string {
-  const [named, born] = [properties.get(PROPERTY.RESENT), `-${record.bornTimestamp}`];
+  const named = properties.get(PROPERTY.RESENT);
+  const born = `-${record.bornTimestamp}`;
   return named?.endsWith(born) ? named : `${record.storeTimestamp}-${record.logOffset}${born}`;
 }
 

@@ -56,7 +56,8 @@ export async function storeLost(parts: ResendParts, records: Buffer): Promise<Re
     throw new Failure('IllegalOperation', `Cannot store lost messages only once: ${reason}`);
   }
   const known = new KnownMessages(store);
-  const [counts, problems] = [new Map<string, number>(), new Map<string, string>()];
+  const counts = new Map<string, number>();
+  const problems = new Map<string, string>();
   for (const lost of Array.from(decodeRecords(records), classify)) {
     if (KINDS[lost.kind].pass === 'none') continue;
     const outcome = resend(parts, known, lost);

@@ -127,6 +127,7 @@ function pullOf(parts: Partial<PullParts['store']>, spanBytes: number) {
       queueId: 0,
       offset: 0,
       messagesMax: 32,
+      isLarge: false,
       bytesMax: 1_000_000,
       startMs: 0,
       deadlineMs: 1000,

@@ -318,7 +318,7 @@ export class ActivePull extends HeldPull {
     query.queue = this.#permit.topic.stored.queue(queueId);
     query.offset = this.#offset;
     query.messagesMax = isClogged ? 1 : messagesMax;
-    query.isLarge = this.#parameters.isLarge === true;
+    query.isLarge = this.#parameters.isLarge;
     query.bytesMax = Math.min(bytesMax, connection.answerBytesMax);
     query.entriesMax = this.#entriesMax;
     query.matches = this.#matches;

@@ -3,15 +3,9 @@
  * on another one. `pull-result.ts` translates the result to the logical queue.
  */
 
-import { type Answer, NO_ANSWER, type Request } from '../../../network/remoting/mod.ts';
+import { type Answer, NO_ANSWER } from '../../../network/remoting/mod.ts';
 import type { TopicQueueMappingDetail } from '../../../protocol/bodies/mod.ts';
-import {
-  brokerRequests,
-  isOneway,
-  PULL_FLAG,
-  type RequestHeader,
-  responseCodes,
-} from '../../../protocol/mod.ts';
+import { brokerRequests, isOneway, PULL_FLAG, responseCodes } from '../../../protocol/mod.ts';
 import { sleep } from '../../../runtime/mod.ts';
 import {
   type LogicalQueue,
@@ -24,7 +18,13 @@ import {
 import { logicalResult } from '../static-topics/pull-result.ts';
 import { ActivePull } from './active-pull.ts';
 import { codeOf, type Outcome, type PullStatus } from './pull-answer.ts';
-import { deadlineOf, type PullHandlerParts, type PullName } from './pull-request.ts';
+import {
+  findCommit,
+  type PullHandlerParts,
+  type PullName,
+  type PullRequest,
+  parametersOf,
+} from './pull-request.ts';
 import type { PullTerms } from './pull-terms.ts';
 
 type Table = typeof brokerRequests;
@@ -41,7 +41,7 @@ interface Place {
 
 export function pullLogical(
   parts: PullHandlerParts,
-  request: Request<Table, PullName>,
+  request: PullRequest,
   terms: PullTerms,
   mapping: TopicQueueMappingDetail,
 ): Answer<Table, PullName> | Promise<Answer<Table, PullName>> {
@@ -59,52 +59,37 @@ export function pullLogical(
 /** Commits the offset only if this broker has its part. Other parts need separate commit requests. */
 function commit(
   { config, lostOffsets }: PullHandlerParts,
-  { connection, header }: Request<Table, PullName>,
+  request: PullRequest,
   queue: LogicalQueue,
 ): void {
-  const { commitOffset, consumerGroup, sysFlag, topic } = header;
-  if ((sysFlag & PULL_FLAG.commitOffset) === 0 || commitOffset < 0) return;
+  const { connection, header } = request;
+  const commitOffset = findCommit(request);
+  if (commitOffset === undefined) return;
   const part = partAt(queue, commitOffset);
   if (part.bname !== config.brokerName) return;
-  const place = { topic, group: consumerGroup, queueId: part.queueId };
+  const place = { topic: header.topic, group: header.consumerGroup, queueId: part.queueId };
   lostOffsets.commit(place, physicalOffset(part, commitOffset), connection);
 }
 
 function pullHere(
   parts: PullHandlerParts,
-  { header, command, connection }: Request<Table, PullName>,
+  request: PullRequest,
   terms: PullTerms,
   place: Place,
 ): void {
   const { queue, part, offset } = place;
-  const startMs = parts.clock.monotonicMs();
+  const asked = parametersOf(parts, request);
+  // Only the newest part gets new messages, so a pull in another part waits only briefly. That wait
+  // covers a queue that is moving, a repair, or a load of old messages.
+  const waitMsMax = part === newestPart(queue) ? Infinity : MOVING_MS;
   new ActivePull(parts, terms, {
-    connection,
-    opaque: command.opaque,
-    isBinary: command.serialization === 'ROCKETMQ',
+    ...asked,
     queueId: part.queueId,
     offset,
-    messagesMax: header.maxMsgNums,
-    bytesMax: header.maxMsgBytes ?? Number.MAX_SAFE_INTEGER,
-    startMs,
-    deadlineMs: deadlineIn(parts, header, queue, part),
+    isLarge: false,
+    deadlineMs: Math.min(asked.deadlineMs, asked.startMs + waitMsMax),
     translate: (outcome) => logicalOutcome(place, outcome),
   }).start();
-}
-
-/**
- * Returns the pull's deadline. Only the newest part gets new messages, so a pull in another part waits
- * only briefly. That wait covers a queue that is moving, a repair, or a load from tiered storage.
- */
-function deadlineIn(
-  parts: PullHandlerParts,
-  { sysFlag, suspendTimeoutMillis }: RequestHeader<Table, PullName>,
-  queue: LogicalQueue,
-  part: QueuePart,
-): number {
-  const deadlineMs = deadlineOf(parts, parts.clock.monotonicMs(), sysFlag, suspendTimeoutMillis);
-  if (part === newestPart(queue)) return deadlineMs;
-  return Math.min(deadlineMs, parts.clock.monotonicMs() + MOVING_MS);
 }
 
 function logicalOutcome({ queue, part, offset }: Place, outcome: Outcome): Outcome {
@@ -123,7 +108,7 @@ const statuses: ReadonlyMap<number, PullStatus> = new Map([
 /** Reads a part on another broker, which answers at once. */
 async function pullThere(
   { clock, otherBrokers, quotas }: PullHandlerParts,
-  { connection: { userName }, header }: Request<Table, PullName>,
+  { connection: { userName }, header }: PullRequest,
   { queue, part, offset }: Place,
 ): Promise<Answer<Table, PullName>> {
   // Check the user's quota here. The other broker checks the topic's quota, but does not know the user.

@@ -46,7 +46,7 @@ export interface PullParameters extends Asked {
   readonly queueId: number;
   readonly offset: number;
   readonly messagesMax: number;
-  readonly isLarge?: boolean;
+  readonly isLarge: boolean;
   readonly bytesMax: number;
   readonly startMs: number;
   /** 0 if the pull must not wait. */

@@ -32,7 +32,7 @@ export interface PermitParts {
   readonly versions: Pick<ConsumerVersions, 'findMode'>;
 }
 
-/** The lookups that the checks need. Light queues are in no table, so they have their own lookups. */
+/** The lookups that the checks need. A queue that is in no table can bring its own. */
 export interface PermitLookups extends Omit<PermitParts, 'groups' | 'topics'> {
   readonly topics: Pick<Topics, 'find'>;
   readonly groups: Pick<SubscriptionGroups, 'find' | 'mayRead' | 'peek'>;

@@ -1,16 +1,18 @@
-/** Types and the deadline rule that all handlers of pulls share. */
+/** What a pull asks for. All handlers of decoded pulls read their request with these functions. */
 import { waitMsMaxOf } from '../../../network/access/mod.ts';
-import { PULL_FLAG } from '../../../protocol/mod.ts';
+import type { Request } from '../../../network/remoting/mod.ts';
+import { type brokerRequests, PULL_FLAG } from '../../../protocol/mod.ts';
 import type { ConsumerVersions } from '../../clients/consumer-versions.ts';
 import type { OtherBrokers } from '../../clients/peers/other-brokers.ts';
 import type { SubscriptionRefresh } from '../../clients/subscription-refresh.ts';
 import type { BrokerConfig } from '../../config.ts';
 import type { OffsetLimit } from '../../tables/offsets/offset-limit.ts';
 import type { KnownTerms } from './known-terms.ts';
-import type { PullParts } from './pull-parts.ts';
-import type { PermitParts } from './pull-permit.ts';
+import type { PullParameters, PullParts } from './pull-parts.ts';
+import type { PermitParts, Terms } from './pull-permit.ts';
 
 export type PullName = 'PULL_MESSAGE' | 'LITE_PULL_MESSAGE';
+export type PullRequest = Request<typeof brokerRequests, PullName>;
 
 export interface PullHandlerParts extends PullParts, PermitParts {
   readonly role: PullParts['role'] & PermitParts['role'];
@@ -19,6 +21,45 @@ export interface PullHandlerParts extends PullParts, PermitParts {
   readonly knownTerms: KnownTerms;
   readonly versions: ConsumerVersions;
   readonly offsetLimit: OffsetLimit;
+}
+
+export function termsOf({ header, name }: PullRequest, isPhysical = false, zone?: string): Terms {
+  const { consumerGroup, expressionType, subscription, subVersion, sysFlag, topic } = header;
+  const isStated = (sysFlag & PULL_FLAG.subscription) !== 0;
+  return {
+    isLite: name === 'LITE_PULL_MESSAGE',
+    isPhysical,
+    group: consumerGroup,
+    topic,
+    version: subVersion,
+    filter: isStated ? { expression: subscription, expressionType } : undefined,
+    zone,
+  };
+}
+
+export function parametersOf(
+  parts: Pick<PullParts, 'clock' | 'config'>,
+  { command, connection, header }: PullRequest,
+): PullParameters {
+  const startMs = parts.clock.monotonicMs();
+  return {
+    connection,
+    opaque: command.opaque,
+    isBinary: command.serialization === 'ROCKETMQ',
+    queueId: header.queueId,
+    offset: header.queueOffset,
+    messagesMax: header.maxMsgNums,
+    isLarge: (header.sysFlag & PULL_FLAG.large) !== 0,
+    bytesMax: header.maxMsgBytes ?? Number.MAX_SAFE_INTEGER,
+    startMs,
+    deadlineMs: deadlineOf(parts, startMs, header.sysFlag, header.suspendTimeoutMillis),
+  };
+}
+
+/** The offset that the pull commits, if it commits one. */
+export function findCommit({ header }: PullRequest): number | undefined {
+  const { commitOffset, sysFlag } = header;
+  return (sysFlag & PULL_FLAG.commitOffset) !== 0 && commitOffset >= 0 ? commitOffset : undefined;
 }
 
 /** The time until which a pull may wait for messages; 0 if it must not wait. */

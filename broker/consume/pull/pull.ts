@@ -1,18 +1,7 @@
 /** Pull requests: checked, then answered with messages or held until some arrive. */
 
-import {
-  type Handler,
-  type Handlers,
-  NO_ANSWER,
-  type Request,
-} from '../../../network/remoting/mod.ts';
-import {
-  type brokerRequests,
-  CLIENT_ID,
-  isOneway,
-  MASTER_ID,
-  PULL_FLAG,
-} from '../../../protocol/mod.ts';
+import { type Handler, type Handlers, NO_ANSWER } from '../../../network/remoting/mod.ts';
+import { type brokerRequests, CLIENT_ID, isOneway, MASTER_ID } from '../../../protocol/mod.ts';
 import { sleep } from '../../../runtime/mod.ts';
 import type { DividedPull } from '../../clients/consumer-versions.ts';
 import { hasElections } from '../../config.ts';
@@ -20,30 +9,28 @@ import { ActivePull } from './active-pull.ts';
 import { pullLogical } from './logical-pull.ts';
 import type { PullParameters } from './pull-parts.ts';
 import { requireMode } from './pull-permit.ts';
-import { deadlineOf, type PullHandlerParts, type PullName } from './pull-request.ts';
+import {
+  findCommit,
+  type PullHandlerParts,
+  type PullName,
+  type PullRequest,
+  parametersOf,
+  termsOf,
+} from './pull-request.ts';
 import { PullTerms } from './pull-terms.ts';
 
 type Table = typeof brokerRequests;
 
 export function pullHandlers(parts: PullHandlerParts): Pick<Handlers<Table>, PullName> {
-  const pull = (request: Request<Table, PullName>): ReturnType<Handler<Table, PullName>> => {
-    const { header, command, connection, name } = request;
-    const { consumerGroup, topic, subVersion, subscription, expressionType } = header;
-    const { sysFlag, lo } = header;
+  const pull = (request: PullRequest): ReturnType<Handler<Table, PullName>> => {
+    const { header, command, connection } = request;
+    const { consumerGroup, topic, lo } = header;
     parts.lostOffsets.noteClient(connection, command.fields);
     parts.pullers.noteClient(connection, command.fields[CLIENT_ID]);
     parts.offsetLimit.requireRoomForTopic(topic, consumerGroup);
     const mapping = parts.topics.find(topic)?.mapping;
-    const isStated = (sysFlag & PULL_FLAG.subscription) !== 0;
-    const stated = new PullTerms(parts, {
-      isLite: name === 'LITE_PULL_MESSAGE',
-      isPhysical: mapping !== undefined,
-      group: consumerGroup,
-      topic,
-      version: subVersion,
-      filter: isStated ? { expression: subscription, expressionType } : undefined,
-      zone: mapping === undefined ? findZone(parts, header.__ZONE_NAME) : undefined,
-    });
+    const zone = mapping === undefined ? findZone(parts, header.__ZONE_NAME) : undefined;
+    const stated = new PullTerms(parts, termsOf(request, mapping !== undefined, zone));
     const terms = parts.knownTerms.of(command.fields, stated);
     if (mapping === undefined || lo === false) return pullPhysical(parts, request, terms);
     parts.versions.requireStable(consumerGroup, topic, { connection, fields: command.fields });
@@ -54,14 +41,14 @@ export function pullHandlers(parts: PullHandlerParts): Pick<Handlers<Table>, Pul
 
 function pullPhysical(
   parts: PullHandlerParts,
-  { command, connection, header }: Request<Table, PullName>,
+  request: PullRequest,
   terms: PullTerms,
 ): ReturnType<Handler<Table, PullName>> {
-  const { queueId, queueOffset: offset, sysFlag } = header;
+  const { command, connection, header } = request;
+  const { queueId, queueOffset: offset } = header;
   const place = { topic: terms.topic, group: terms.group, queueId };
   const { mode, topic } = terms.permit(queueId, connection.remote);
-  const hasCommit = (sysFlag & PULL_FLAG.commitOffset) !== 0 && header.commitOffset >= 0;
-  const commitOffset = hasCommit ? header.commitOffset : undefined;
+  const commitOffset = findCommit(request);
   const divided =
     mode === undefined || terms.isPhysical
       ? undefined
@@ -71,24 +58,12 @@ function pullPhysical(
           offset,
           commitOffset,
         });
-  if (divided === undefined && hasCommit) {
-    parts.lostOffsets.commit(place, header.commitOffset, connection);
+  if (divided === undefined && commitOffset !== undefined) {
+    parts.lostOffsets.commit(place, commitOffset, connection);
   }
-  if (isOneway(command) && !(divided instanceof Promise)) return NO_ANSWER;
-  const startMs = parts.clock.monotonicMs();
-  const asked = {
-    connection,
-    opaque: command.opaque,
-    isBinary: command.serialization === 'ROCKETMQ',
-    queueId,
-    offset,
-    messagesMax: header.maxMsgNums,
-    isLarge: (sysFlag & PULL_FLAG.large) !== 0,
-    bytesMax: header.maxMsgBytes ?? Number.MAX_SAFE_INTEGER,
-    startMs,
-    deadlineMs: deadlineOf(parts, startMs, sysFlag, header.suspendTimeoutMillis),
-  };
   if (divided instanceof Promise) return divided;
+  if (isOneway(command)) return NO_ANSWER;
+  const asked = parametersOf(parts, request);
   if (divided !== undefined) return startDivided(parts, terms, asked, divided);
   new ActivePull(parts, terms, asked).start();
   return NO_ANSWER;

@@ -24,17 +24,14 @@ export async function openLite(kernel: Kernel): Promise<Sharing<Shared>> {
   const { features, journal, metadata, metrics, otherBrokers, role, schedule, store } = kernel;
   const lightExport = await openOffsetsFile(kernel);
   const tiering = features.find(openTier)?.tiering;
-  const light = new LightService(
-    {
-      ...kernel,
-      tiering: tiering ?? { light: undefined },
-      quotas: features.require(openQuotas).receiveQuotas,
-      requireShare: kernel.findLimits().requireShare,
-      findSlaveCommits: () => features.answer('findSlaveCommits')?.(),
-      whenOffsetsSafe: () => (journal.isOn ? journal.safe() : metadata.saved()),
-    },
-    kernel,
-  );
+  const light = new LightService({
+    ...kernel,
+    tiering: tiering ?? { light: undefined },
+    quotas: features.require(openQuotas).receiveQuotas,
+    requireShare: kernel.findLimits().requireShare,
+    findSlaveCommits: () => features.answer('findSlaveCommits')?.(),
+    whenOffsetsSafe: () => (journal.isOn ? journal.safe() : metadata.saved()),
+  });
   const { lite, pulls } = light;
   tiering?.onLightLoaded((name) => {
     pulls.onArrival(name);

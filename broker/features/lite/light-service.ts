@@ -7,7 +7,7 @@ import type { Timer } from '../../../runtime/mod.ts';
 import type { JournalChange } from '../../../store/mod.ts';
 import { LightJournal } from './light/light-journal.ts';
 import { LightOffsets } from './light/light-offsets.ts';
-import { LightPulls, type PullingParts } from './light/light-pulls.ts';
+import { LightPulls } from './light/light-pulls.ts';
 import type { LightParts } from './light/parts.ts';
 import { Upkeep } from './light/upkeep.ts';
 import { LiteConsumers } from './lite-consumers.ts';
@@ -24,11 +24,11 @@ export class LightService {
   #isMaster = false;
   #tick: Timer | undefined;
 
-  constructor(parts: LightParts, pulling: PullingParts) {
+  constructor(parts: LightParts) {
     this.parts = parts;
     this.journal = new LightJournal(parts);
     this.offsets = new LightOffsets(parts, this.journal);
-    this.pulls = new LightPulls(parts, this.offsets, pulling);
+    this.pulls = new LightPulls(parts, this.offsets);
     this.lite = new LiteConsumers(parts, this.journal);
     this.#upkeep = new Upkeep(parts, (changes) => this.remove(changes), this.journal);
     parts.store.observe({

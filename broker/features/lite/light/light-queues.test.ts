@@ -70,6 +70,16 @@ test('a pull waits for the first message of a queue', () =>
     expect(simulation.nowMs - sentMs).toBeLessThan(100);
   }));
 
+test('pulls wait for one queue together, also after one of them has timed out', () =>
+  withLight(async ({ pull, runtime, send, simulation }) => {
+    const pulling = [pull({ ...WAITS, suspendTimeoutMillis: 500 }), pull(WAITS), pull(WAITS)];
+    await sleep(runtime.clock, 1000);
+    const sentMs = simulation.nowMs;
+    await send('%LMQ%a', '1');
+    expect(await Promise.all(pulling)).toEqual(['>0', '1>1', '1>1']);
+    expect(simulation.nowMs - sentMs).toBeLessThan(100);
+  }));
+
 test('a delayed message comes into its light queue when it is due', () =>
   withLight(async ({ pull, send }) => {
     await send('%LMQ%a', 'late', 'DELAY\u00011\u0002');

@@ -1,7 +1,9 @@
 /** The dependencies that the modules for light queues and lite topics share. */
 import type { Clock, Log } from '../../../../runtime/mod.ts';
+import type { Consumers } from '../../../clients/consumers.ts';
 import type { DeliveryCounts } from '../../../clients/delivery-counts.ts';
 import type { HeldMemory } from '../../../clients/held-memory.ts';
+import type { LongPolling } from '../../../clients/long-polling.ts';
 import type { LostOffsets } from '../../../clients/lost-offsets/lost-offsets.ts';
 import type { BrokerConfig } from '../../../config.ts';
 import type { RateQuotas } from '../../../security/quotas/rate-quotas.ts';
@@ -30,6 +32,8 @@ export interface LightParts extends TieredParts {
   readonly offsets: ConsumerOffsets;
   readonly lostOffsets: LostOffsets;
   readonly quotas: RateQuotas;
+  readonly consumers: Consumers;
+  readonly polling: LongPolling;
   readonly heldMemory: HeldMemory;
   readonly delivered: DeliveryCounts;
   readonly logTables: LogTables;

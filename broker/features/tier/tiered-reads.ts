@@ -1,13 +1,11 @@
 /**
- * Loads tiered messages for the readers of the store. Readers ask again when the messages are loaded. A
- * failed load never makes messages look missing: readers wait, and the load is repeated.
+ * Caches tiered messages for the readers of the store.
  *
  * For a sequential reader, the next parts are prefetched, each larger than the last. When the cache is
  * full, the least recently used part is evicted. Running loads use at most as much memory as the cache.
  */
 import type { TieredFile } from '../../../protocol/bodies/mod.ts';
-import { Failure } from '../../../protocol/mod.ts';
-import { BoundedMap, type Clock, freeMemoryOf, Semaphore, sleep } from '../../../runtime/mod.ts';
+import { BoundedMap, freeMemoryOf, Semaphore } from '../../../runtime/mod.ts';
 import {
   type ConsumeQueue,
   skipRecords,
@@ -16,7 +14,8 @@ import {
 } from '../../../store/mod.ts';
 import { queueKey, type Run, topicKey } from './directory.ts';
 import type { History, Wanted } from './history.ts';
-import { TieredTimes } from './tiered-times.ts';
+import type { Loader, QueueLoads, Waiting } from './loader.ts';
+import type { TieredTimes } from './tiered-times.ts';
 
 const FIRST_PART_BYTES = 256 * 1024;
 const PART_BYTES_MAX = 4 * 1024 * 1024;
@@ -24,7 +23,6 @@ const PART_BYTES_MAX = 4 * 1024 * 1024;
 const PARTS_AHEAD = 2;
 /** The memory of a part without its records. */
 const PART_OVERHEAD_BYTES = 32 * 1024;
-const RETRY_MS = 300;
 /**
  * Maximum number of parallel searches for a queue's start, so that they do not delay readers. A search
  * beyond the limit is not queued: it must be requested again.
@@ -34,14 +32,14 @@ const SEARCHES_MAX = 4;
 const EMPTY_MS = 60_000;
 
 export interface TieredReadsParts {
-  readonly clock: Clock;
+  readonly loader: Loader;
+  readonly times: TieredTimes;
   readonly history: History;
   readonly cacheBytes: number;
   /** Throws a `BucketError` while this broker may not know all files. */
   readonly requireFiles: () => readonly TieredFile[];
   readonly cutoffMs: (keptMs: number) => number;
   readonly onLoaded: (queue: ConsumeQueue) => void;
-  readonly onFailure: (error: unknown) => void;
 }
 
 /** All messages that a queue has from the offset `from` to `end`. */
@@ -60,8 +58,6 @@ interface Part extends Extent {
   last?: { readonly offset: number; readonly skippedBytes: number };
 }
 
-type Waiting = (() => void)[];
-
 interface QueueState {
   readonly queue: ConsumeQueue;
   readonly key: string;
@@ -69,8 +65,7 @@ interface QueueState {
   readonly id: number;
   readonly keptMs: number;
   readonly parts: Set<Part>;
-  /** Waiting readers, by their load's first offset. Undefined in the pause after a failed load. */
-  readonly loads: Map<number, Waiting | undefined>;
+  readonly loads: QueueLoads;
   /** The ranges that running loads have found and are fetching. */
   readonly coming: Set<Extent>;
   /** The first offset that may still have a message. Valid until messages from `startMs` expire. */
@@ -82,13 +77,11 @@ interface QueueState {
 }
 
 export class TieredReads {
-  readonly counts = { hits: 0, misses: 0 };
   readonly #parts: TieredReadsParts;
   /** The least recently used comes first. */
   readonly #cache: BoundedMap<Part, QueueState>;
   /** The queues that have a cached part, or are loading one. They get equal shares of the cache. */
   readonly #readers = new Set<QueueState>();
-  readonly #times: TieredTimes;
   readonly #turns: Semaphore;
   #searches = 0;
   #lastId = 0;
@@ -100,7 +93,6 @@ export class TieredReads {
       costOf: (_owner, part) => bytesOf(part),
       onDrop: (owner, part) => this.#drop(owner, part),
     });
-    this.#times = new TieredTimes(parts.clock, parts.onFailure);
   }
 
   open(topic: string, keptMs: number): TopicTier {
@@ -116,10 +108,7 @@ export class TieredReads {
       loads: (queue, offset, done) =>
         this.#loadIfMissing(stateOf(queue), offset)?.push(done) !== undefined,
       findByTime: (queue, timeMs) =>
-        this.#findByTime(stateOf(queue), timeMs).catch((error: unknown) => {
-          this.#parts.onFailure(error);
-          throw new Failure('SystemBusy', 'Cannot search tiered storage now: ask again');
-        }),
+        this.#parts.loader.search(this.#findByTime(stateOf(queue), timeMs)),
       timeOf: (queue, offset) => this.#timeOf(stateOf(queue), offset),
       forget: (queue) => void states.delete(queue),
     };
@@ -130,7 +119,7 @@ export class TieredReads {
     if (!isCurrent && !state.isSearched && this.#searches < SEARCHES_MAX) {
       state.isSearched = true;
       this.#searches++;
-      void this.#attempt(this.#searchStart(state)).then(() => {
+      void this.#parts.loader.attempt(this.#searchStart(state)).then(() => {
         state.isSearched = false;
         this.#searches--;
       });
@@ -151,7 +140,7 @@ export class TieredReads {
   #find(state: QueueState, offset: number, goesOn: boolean): TieredRecords | undefined {
     const part = findPart(state, offset);
     if (part === undefined) return void this.#loadIfMissing(state, offset);
-    this.counts.hits++;
+    this.#parts.loader.counts.hits++;
     this.#cache.renew(part, state);
     if (goesOn && offset > part.from) this.#readAhead(state, part);
     const fromMs = this.#parts.cutoffMs(state.keptMs);
@@ -175,26 +164,17 @@ export class TieredReads {
   #loadIfMissing(state: QueueState, wanted: number): Waiting | undefined {
     if (findPart(state, wanted) !== undefined) return undefined;
     const offset = findIn(state.coming, wanted)?.from ?? wanted;
-    if (state.loads.has(offset)) return state.loads.get(offset);
-    this.counts.misses++;
     this.#readers.add(state);
-    const waiting: Waiting = [];
-    const wake = (): void => {
-      for (const done of waiting.splice(0)) done();
-    };
-    const onFailure = (): void => {
-      state.hasFailed = true;
-      state.loads.set(offset, undefined);
-      wake();
-    };
-    state.loads.set(offset, waiting);
-    void this.#attempt(this.#load(state, offset), onFailure).then(() => {
-      state.loads.delete(offset);
-      this.#dropIfIdle(state);
-      this.#parts.onLoaded(state.queue);
-      wake();
+    return this.#parts.loader.join(state.loads, offset, {
+      run: () => this.#load(state, offset),
+      onFailure: () => {
+        state.hasFailed = true;
+      },
+      onEnd: () => {
+        this.#dropIfIdle(state);
+        this.#parts.onLoaded(state.queue);
+      },
     });
-    return waiting;
   }
 
   async #load(state: QueueState, from: number): Promise<void> {
@@ -247,7 +227,7 @@ export class TieredReads {
     const part = findPart(state, offset);
     const search = () => this.#searchTime({ key: state.key, offset, fromMs });
     const cachedMs = part && skipIn(part, offset, fromMs).storeMs;
-    return cachedMs ?? this.#times.timeOf(`${state.id} ${offset}`, fromMs, search);
+    return cachedMs ?? this.#parts.times.timeOf(`${state.id} ${offset}`, fromMs, search);
   }
 
   async #searchTime(wanted: Wanted): Promise<number | undefined> {
@@ -272,16 +252,6 @@ export class TieredReads {
 
   #dropIfIdle(state: QueueState): void {
     if (state.parts.size + state.loads.size === 0) this.#readers.delete(state);
-  }
-
-  async #attempt(work: Promise<void>, onFailure?: () => void): Promise<void> {
-    try {
-      await work;
-    } catch (error) {
-      this.#parts.onFailure(error);
-      onFailure?.();
-      await sleep(this.#parts.clock, RETRY_MS);
-    }
   }
 }
 

@@ -25,6 +25,7 @@ import { History } from './history.ts';
 import { TieredSearch } from './index/tiered-search.ts';
 import { LightHistory } from './light/light-history.ts';
 import { LightReads } from './light/light-reads.ts';
+import { Loader } from './loader.ts';
 import type { ReadHistory } from './log-order.ts';
 import { workAsMaster } from './master-work.ts';
 import { isTiering } from './options.ts';
@@ -38,6 +39,7 @@ import { TierRetention } from './retention.ts';
 import { SharedBucket } from './shared-bucket.ts';
 import { bytesInUse } from './tiered-file.ts';
 import { TieredReads } from './tiered-reads.ts';
+import { TieredTimes } from './tiered-times.ts';
 import { type RunUpload, runUpload } from './upload-job.ts';
 import { Uploads } from './uploads.ts';
 
@@ -84,6 +86,7 @@ export class Tiering {
   readonly #retention: TierRetention;
   readonly #failures: TierFailures;
   readonly #hidden: HiddenObjects;
+  readonly #loader: Loader;
   readonly #reads: TieredReads;
   /** Undefined unless messages are served from tiered storage. */
   search: TieredSearch | undefined;
@@ -136,14 +139,15 @@ export class Tiering {
       requireFiles: this.#requireFiles,
       onFailure: this.#onReadFailure,
     });
+    this.#loader = new Loader(runtime.clock, this.#onReadFailure);
     this.#reads = new TieredReads({
-      clock: runtime.clock,
+      loader: this.#loader,
+      times: new TieredTimes(runtime.clock, this.#onReadFailure),
       history: this.#history,
       cacheBytes: config.tierCacheBytes * (1 - LIGHT_SHARE),
       requireFiles: this.#requireFiles,
       cutoffMs: this.#retention.cutoffMs,
       onLoaded,
-      onFailure: this.#onReadFailure,
     });
     if (this.#retention.isOff) catalog.giveUpDropped();
     catalog.listeners.push(() => {
@@ -232,26 +236,19 @@ export class Tiering {
 
   #serve(): void {
     const { config, runtime, store, topics } = this.#parts;
-    const [{ clock }, retention] = [runtime, this.#retention];
-    const [history, onFailure, requireFiles] = [
-      this.#history,
-      this.#onReadFailure,
-      this.#requireFiles,
-    ];
-    const findCutoffMs = (topic: string) => retention.findCutoffMs(topic);
+    const retention = this.#retention;
     this.search = new TieredSearch({
-      clock,
-      findCutoffMs,
-      history,
-      onFailure,
-      requireFiles,
+      clock: runtime.clock,
+      findCutoffMs: (topic) => retention.findCutoffMs(topic),
+      history: this.#history,
+      onFailure: this.#onReadFailure,
+      requireFiles: this.#requireFiles,
       store,
     });
     this.light = new LightReads({
-      clock,
       store,
-      requireFiles,
-      onFailure,
+      loader: this.#loader,
+      requireFiles: this.#requireFiles,
       history: new LightHistory(this.search),
       cacheBytes: config.tierCacheBytes * LIGHT_SHARE,
       cutoffMsOf: retention.lightCutoffMs,
@@ -260,7 +257,7 @@ export class Tiering {
       },
     });
     // Open the bucket early, so that the first reader does not wait for its libraries to load.
-    this.#bucket.open().catch(onFailure);
+    this.#bucket.open().catch(this.#onReadFailure);
     prepareToFreeBuffers();
     store.light.useTier(retention.lightCutoffMs);
     this.#holdLog();
@@ -349,8 +346,6 @@ export class Tiering {
     const logEnd = this.#retention.isOff ? start : store.writtenEnd;
     const timeAt = (offset: number) =>
       offset < logEnd ? store.rawLog.storeTimeAt(offset) : undefined;
-    const count = (result: 'hits' | 'misses') =>
-      this.#reads.counts[result] + (this.light?.counts[result] ?? 0);
     return {
       ...this.#sums,
       waitingBytes: Math.max(0, logEnd - start),
@@ -358,7 +353,7 @@ export class Tiering {
       dueMs: timeAt(end),
       requests: this.#bucket.requests,
       transferredBytes: this.#bucket.bytes,
-      lookups: { hits: count('hits'), misses: count('misses') },
+      lookups: this.#loader.counts,
       failures: this.#failures.count,
       failure: this.#failures.reason,
       versionsProblem: this.#hidden.problem,

@@ -1,13 +1,8 @@
-/**
- * Loads the tiered messages of light queues. Readers ask again when the messages are loaded. A failed
- * load never makes messages look missing: readers wait, and the load is repeated.
- *
- * When the cache is full, the least recently used queue is evicted.
- */
+/** Caches the tiered messages of light queues. A full cache evicts the least recently used queue. */
 import type { TieredFile } from '../../../../protocol/bodies/mod.ts';
-import { Failure } from '../../../../protocol/mod.ts';
-import { BoundedMap, type Clock, Semaphore, sleep } from '../../../../runtime/mod.ts';
+import { BoundedMap, Semaphore } from '../../../../runtime/mod.ts';
 import type { LightQueue, LogStore } from '../../../../store/mod.ts';
+import type { Loader, QueueLoads, Waiting } from '../loader.ts';
 import type { LightHistory, LightPart, LightPast, Mark } from './light-history.ts';
 
 const LOADS_MAX = 32;
@@ -15,10 +10,9 @@ const LOADS_MAX = 32;
 const PARTS_A_QUEUE = 4;
 /** Estimated memory of one queue, mark or record, without the bytes of the record. */
 const OVERHEAD_BYTES = 256;
-const RETRY_MS = 300;
 
 export interface LightReadsParts {
-  readonly clock: Clock;
+  readonly loader: Loader;
   readonly store: LogStore;
   readonly history: LightHistory;
   readonly cacheBytes: number;
@@ -26,10 +20,7 @@ export interface LightReadsParts {
   readonly requireFiles: () => readonly TieredFile[];
   readonly cutoffMsOf: (name: string) => number;
   readonly onLoaded: (name: string) => void;
-  readonly onFailure: (error: unknown) => void;
 }
-
-type Waiting = (() => void)[];
 
 /** Valid until the log's start moves. A queue that is recreated meanwhile has no tiered messages. */
 interface QueueState extends Omit<LightPast, 'files'> {
@@ -39,12 +30,10 @@ interface QueueState extends Omit<LightPast, 'files'> {
   known: { readonly from: number; readonly marks: readonly Mark[] };
   parts: readonly LightPart[];
   bytes: number;
-  /** Waiting readers, by their load's first offset. Undefined in the pause after a failed load. */
-  readonly loads: Map<number, Waiting | undefined>;
+  readonly loads: QueueLoads;
 }
 
 export class LightReads {
-  readonly counts = { hits: 0, misses: 0 };
   readonly #parts: LightReadsParts;
   readonly #turns = new Semaphore(LOADS_MAX);
   /** The least recently used comes first. */
@@ -60,7 +49,7 @@ export class LightReads {
     const state = this.#stateOf(queue);
     const part = findPart(state, offset);
     if (part === undefined) void this.#loadIfMissing(state, offset);
-    else this.counts.hits++;
+    else this.#parts.loader.counts.hits++;
     return part;
   }
 
@@ -73,16 +62,10 @@ export class LightReads {
   }
 
   /** The first message that was stored at `timeMs` or later; `minOffset` if none is tiered. */
-  async findByTime(queue: LightQueue, timeMs: number): Promise<number> {
+  findByTime(queue: LightQueue, timeMs: number): Promise<number> {
+    const { history, loader } = this.#parts;
     const state = this.#stateOf(queue);
-    try {
-      return await this.#turns.run(() =>
-        this.#parts.history.findByTime(this.#pastOf(state), timeMs),
-      );
-    } catch (error) {
-      this.#parts.onFailure(error);
-      throw new Failure('SystemBusy', 'Cannot search tiered storage now: ask again');
-    }
+    return loader.search(this.#turns.run(() => history.findByTime(this.#pastOf(state), timeMs)));
   }
 
   #stateOf(queue: LightQueue): QueueState {
@@ -107,31 +90,14 @@ export class LightReads {
 
   #loadIfMissing(state: QueueState, offset: number): Waiting | undefined {
     if (findPart(state, offset) !== undefined) return undefined;
-    if (state.loads.has(offset)) return state.loads.get(offset);
-    this.counts.misses++;
-    const waiting: Waiting = [];
-    state.loads.set(offset, waiting);
-    void this.#loadAndWake(state, offset, waiting);
-    return waiting;
-  }
-
-  async #loadAndWake(state: QueueState, offset: number, waiting: Waiting): Promise<void> {
-    const wake = (): void => {
-      for (const done of waiting.splice(0)) done();
-    };
-    try {
-      await this.#turns.run(() => this.#load(state, offset));
-    } catch (error) {
-      this.#parts.onFailure(error);
-      // Forget the marks, because their files may have moved or expired.
-      state.known = { from: state.end, marks: [] };
-      state.loads.set(offset, undefined);
-      wake();
-      await sleep(this.#parts.clock, RETRY_MS);
-    }
-    state.loads.delete(offset);
-    this.#parts.onLoaded(state.name);
-    wake();
+    return this.#parts.loader.join(state.loads, offset, {
+      run: () => this.#turns.run(() => this.#load(state, offset)),
+      onFailure: () => {
+        // Forget the marks, because their files may have moved or expired.
+        state.known = { from: state.end, marks: [] };
+      },
+      onEnd: () => this.#parts.onLoaded(state.name),
+    });
   }
 
   async #load(state: QueueState, from: number): Promise<void> {

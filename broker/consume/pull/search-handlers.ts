@@ -62,7 +62,8 @@ export function searchHandlers(parts: SearchParts): Pick<Handlers<Table>, 'QUERY
       const type = requireType(header);
       const isNewestFirst = Boolean(header.lastKey || (header.indexType && type !== INDEX_TYPE.id));
       const query = await queryOf(parts, header);
-      const [isTag, isUnique] = [type === INDEX_TYPE.tag, type === INDEX_TYPE.id];
+      const isTag = type === INDEX_TYPE.tag;
+      const isUnique = type === INDEX_TYPE.id;
       const tagged = isTag ? await findByTag(query) : undefined;
       const inLog = await store.whenLoaded(() =>
         tagged ? readNewest(store, query.topic, tagged.offsets) : findByKey(store, query),
@@ -174,7 +175,8 @@ function readNewest(
   recordsMax = offsets.length,
 ) {
   const records: Buffer[] = [];
-  let [bytes, readBytes] = [0, 0];
+  let bytes = 0;
+  let readBytes = 0;
   store.readEach(offsets.toReversed(), (offset) => {
     const hasEnough = bytes > ANSWER_BYTES_MAX || records.length === recordsMax;
     if (hasEnough || readBytes - bytes > OTHER_BYTES_MAX) return;

@@ -91,7 +91,8 @@ export class LiteLags {
     const { store } = this.#lite.parts;
     const prefix = liteQueueOf(parent);
     let messages = 0;
-    let [largest, oldest]: [Behind[], Behind[]] = [[], []];
+    let largest: Behind[] = [];
+    let oldest: Behind[] = [];
     for (const queues of store.light.list(prefix)) {
       const behind = this.#findBehind(queues, group, prefix, listedMax > 0);
       messages += behind.reduce((sum, { lagCount }) => sum + lagCount, 0);

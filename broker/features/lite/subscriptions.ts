@@ -53,7 +53,8 @@ function beginsAtTime({ action, offsetOption }: LiteSubscription): boolean {
 async function findOffsets({ parts }: LiteConsumers, changes: readonly LiteSubscription[]) {
   const found = new Map<LiteSubscription, Map<string, OffsetOption>>();
   for (const change of changes.filter(beginsAtTime)) {
-    const [options, timeMs] = [new Map<string, OffsetOption>(), change.offsetOption?.value ?? 0];
+    const options = new Map<string, OffsetOption>();
+    const timeMs = change.offsetOption?.value ?? 0;
     for (const liteTopic of change.liteTopicSet) {
       const value = await findOffsetByTime(
         parts,

@@ -98,7 +98,8 @@ class FileUpload {
     const { bytesMax = Infinity } = this.#plan;
     const blocks =
       bytesMax <= IN_MEMORY_BYTES ? blocksInMemory() : new BlockFile(this.#parts.temporary);
-    const [records, entries] = [new RecordSorter(blocks), new RecordSorter(blocks)];
+    const records = new RecordSorter(blocks);
+    const entries = new RecordSorter(blocks);
     const slots = index.place(entries);
     await this.#sortAll(records, index, end);
     assert(
@@ -113,7 +114,8 @@ class FileUpload {
     await writer.write(slots);
     for await (const part of entries.sorted()) await writer.write(part);
     const table = await this.#writeDirectory(writer, queues);
-    const [firstMs, lastMs] = [Math.min(this.#firstMs, this.#lastMs), this.#lastMs];
+    const firstMs = Math.min(this.#firstMs, this.#lastMs);
+    const lastMs = this.#lastMs;
     const times = { firstMs, lastMs, uploadedMs: this.#parts.runtime.clock.wallMs() };
     const layout = { ...table, packPages, recordBytes, indexAt, indexSlots };
     return {
@@ -171,7 +173,8 @@ class FileUpload {
   }
 
   #visitSlice(part: ViewedBuffer, start: number, visit: Visit): number {
-    const [{ buffer, view }, record] = [part, this.#record];
+    const { buffer, view } = part;
+    const record = this.#record;
     let at = start;
     while (at < start + SLICE_BYTES) {
       if (record.read(buffer, view, at, buffer.length) <= 0) return buffer.length;
@@ -257,7 +260,8 @@ class FileUpload {
       await writer.write(encoded);
     }
     await writer.endPage();
-    const [tableAt, pages] = [writer.position, layOutTable([...rows.keys()])];
+    const tableAt = writer.position;
+    const pages = layOutTable([...rows.keys()]);
     for (const keys of pages) await writer.write(encodePage(keys, rows));
     await writer.endPack();
     return { tableAt, tablePages: pages.length };

@@ -75,7 +75,8 @@ export class History {
       const at = files.findIndex(
         ({ folder }) => error instanceof UnusableObject && error.key.startsWith(folder),
       );
-      const [unusable, later] = [files[at], files.slice(at + 1)];
+      const unusable = files[at];
+      const later = files.slice(at + 1);
       if (unusable === undefined || later.length === 0) throw error;
       const found = await this.findRuns([...files.slice(0, at), ...later], wanted);
       if (await this.#mayHide(unusable, found, later, wanted)) throw error;
@@ -122,7 +123,8 @@ export class History {
   }
 
   async readOnThread(file: TieredFile, range: Range): Promise<Buffer> {
-    const [{ keys, runRead }, { folder, packPages }] = [this.#parts, file];
+    const { keys, runRead } = this.#parts;
+    const { folder, packPages } = file;
     if (runRead === undefined) return await this.read(file, range);
     const result = await runRead({
       ...range,
@@ -156,7 +158,8 @@ export class History {
   /** Finds the first file whose row includes the wanted message. Ignores rows of deleted topics. */
   async #search(files: readonly TieredFile[], wanted: Wanted) {
     const { key, near } = wanted;
-    let [low, high] = [0, files.length - 1];
+    let low = 0;
+    let high = files.length - 1;
     if (high < 0) return undefined;
     const newest = this.rowOf(files[high] as TieredFile, key);
     const rowIn = (index: number) => this.#probe(files[index] as TieredFile, key, newest);
@@ -168,7 +171,10 @@ export class History {
     while (hasWanted(last)) {
       const index = rows.findIndex(hasWanted);
       low = (probes[(index < 0 ? probes.length : index) - 1] ?? low - 1) + 1;
-      if (index >= 0) [high, last] = [probes[index] as number, rows[index]];
+      if (index >= 0) {
+        high = probes[index] as number;
+        last = rows[index];
+      }
       if (low === high) return [files[high] as TieredFile, last as QueueRow] as const;
       probes = spread(low, high);
       rows = await Promise.all(probes.map(rowIn));

@@ -73,7 +73,8 @@ async function listPlaces(read: ReadHistory, file: TieredFile, from: number, slo
     position: file.indexAt + first * WORD_BYTES,
     bytes: (count + 1) * WORD_BYTES,
   });
-  const [low, high] = [bounds.readUInt32BE(0), bounds.readUInt32BE(count * WORD_BYTES)];
+  const low = bounds.readUInt32BE(0);
+  const high = bounds.readUInt32BE(count * WORD_BYTES);
   const position = file.indexAt + entriesAt(file) + low * ENTRY_BYTES;
   const bytes = (high - low) * ENTRY_BYTES;
   const entries = bytes === 0 ? Buffer.alloc(0) : await read(file, { position, bytes });

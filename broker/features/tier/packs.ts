@@ -78,7 +78,8 @@ export class PackWriter {
 
   async #addPage(): Promise<void> {
     const { key, runtime } = this.#parts;
-    const [page, pack] = [this.position / PAGE_BYTES - 1, this.#pack];
+    const page = this.position / PAGE_BYTES - 1;
+    const pack = this.#pack;
     const place = placeOf(this.#stream, page);
     if (key === undefined) {
       this.#page.copy(pack, this.#packBytes);

@@ -127,7 +127,8 @@ function newSection(): Section {
 
 /** Copies the records of a block into `part`, which begins `skipped` bytes after its section. */
 function place(block: Buffer, part: Buffer, skipped: number): void {
-  const [from, into] = [viewOf(block), viewOf(part)];
+  const from = viewOf(block);
+  const into = viewOf(part);
   for (let at = 0; at < block.length;) {
     const to = from.getUint32(at) - skipped;
     const size = from.getUint32(at + SIZE_AT);

@@ -129,7 +129,8 @@ export class TieredReads {
 
   async #searchStart(state: QueueState): Promise<void> {
     const { cutoffMs, history, requireFiles } = this.#parts;
-    const [{ key, start: offset }, { minOffset }] = [state, state.queue];
+    const { key, start: offset } = state;
+    const { minOffset } = state.queue;
     const fromMs = cutoffMs(state.keptMs);
     const found = await history.findRuns(requireFiles(), { key, offset, fromMs });
     const { first = minOffset, lastMs = fromMs + EMPTY_MS } = found?.runs[0] ?? {};
@@ -179,7 +180,8 @@ export class TieredReads {
 
   async #load(state: QueueState, from: number): Promise<void> {
     const { cutoffMs, history, requireFiles } = this.#parts;
-    const [{ key }, { minOffset }] = [state, state.queue];
+    const { key } = state;
+    const { minOffset } = state.queue;
     const before = findExtent(state, from - 1);
     const wanted = { key, offset: from, fromMs: cutoffMs(state.keptMs), near: before?.near };
     const found = await history.findRuns(requireFiles(), wanted);
@@ -234,7 +236,8 @@ export class TieredReads {
     const { history, requireFiles } = this.#parts;
     const found = await history.findRuns(requireFiles(), wanted);
     if (found === undefined) return undefined;
-    const [[run], { fromMs, offset }] = [found.runs, wanted];
+    const [run] = found.runs;
+    const { fromMs, offset } = wanted;
     if (Math.max(offset, run.first) === run.end - 1) return run.lastMs;
     return skipRecords(await history.read(found.file, run), offset, fromMs).storeMs ?? run.lastMs;
   }

@@ -83,10 +83,8 @@ export class Uploads {
   /** The log range of the next upload. The log may not have reached the end of the range yet. */
   get next(): LogRange {
     const { catalog, config, store } = this.#parts;
-    const [start, fileBytes] = [
-      Math.max(catalog.end, store.minOffset),
-      config.mappedFileSizeCommitLog,
-    ];
+    const start = Math.max(catalog.end, store.minOffset);
+    const fileBytes = config.mappedFileSizeCommitLog;
     return { start, end: start - (start % fileBytes) + fileBytes };
   }
 
@@ -156,7 +154,8 @@ export class Uploads {
     const { mappedFileSizeCommitLog: fileBytes, storePathRootDir: storeFolder } = config;
     const damage = this.damage.at(start);
     const before = catalog.filesInUse.filter((file) => file.start < start);
-    const [previous, keptMs] = [before.pop(), retention.listKeptMs()];
+    const previous = before.pop();
+    const keptMs = retention.listKeptMs();
     const fallback = damage?.skipsTable ? this.#planFallback(before, keptMs.keys()) : undefined;
     const folder = `${this.#parts.folder}${this.attempts.name(start, epoch(), runtime.random)}/`;
     const roomBytes = SORT_SHARE * runtime.disk.space(storeFolder).freeBytes;

@@ -81,7 +81,8 @@ export function readMessages(
 function selectTiered(part: TieredPart | undefined, query: LightQuery): LightMessages {
   const records: Buffer[] = [];
   const offsets: number[] = [];
-  let [bytes, nextOffset] = [0, query.offset];
+  let bytes = 0;
+  let nextOffset = query.offset;
   for (const { offset, record } of part?.records ?? []) {
     if (offset < query.offset) continue;
     if (isFull(query, records.length, bytes + record.length, nextOffset > query.offset)) {

@@ -84,7 +84,8 @@ class Conversion {
 
   async run(bucket: Bucket): Promise<ConvertedTopic[]> {
     const { config, runtime, settings, tierFolder } = this.#parts;
-    const [{ keptMsOf }, { followsJournal, logStart }] = [this.#retention, this.#store];
+    const { keptMsOf } = this.#retention;
+    const { followsJournal, logStart } = this.#store;
     const { queues, reservedHours } = readRocketmqTier(runtime.disk, config, tierFolder);
     this.#retention.requireAsLong(settings, reservedHours);
     await using files = new ConvertedFiles({ runtime, config, bucket, keptMsOf });
@@ -109,8 +110,11 @@ class Conversion {
 
   async #plan(files: ConvertedFiles, queues: readonly TieredQueue[]): Promise<Plan> {
     const { config, runtime, tell } = this.#parts;
-    const [{ disk }, { brokerName }, { keptMsOf }] = [runtime, config, this.#retention];
-    const [store, converted] = [this.#store, await files.readLastTable()];
+    const { disk } = runtime;
+    const { brokerName } = config;
+    const { keptMsOf } = this.#retention;
+    const store = this.#store;
+    const converted = await files.readLastTable();
     const plan = planConversion({ brokerName, converted, disk, keptMsOf, store }, queues);
     this.#accept(plan.losses);
     for (const topic of plan.leftOut) {
@@ -158,7 +162,8 @@ class Conversion {
 
   #count({ record, topic }: MergedRecord, nowMs: number): void {
     const counts = this.#topics.get(topic) ?? { topic, messages: 0, bytes: 0, expired: 0 };
-    const [messages, keptMs = 0] = [countMessages(record), this.#retention.keptMsOf(topic)];
+    const messages = countMessages(record);
+    const keptMs = this.#retention.keptMsOf(topic) ?? 0;
     this.#topics.set(topic, counts);
     this.#messages += messages;
     counts.messages += messages;

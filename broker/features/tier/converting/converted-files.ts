@@ -88,7 +88,8 @@ export class ConvertedFiles implements AsyncDisposable {
   async add(log: ConvertedLog): Promise<void> {
     const { bucket, keptMsOf, runtime } = this.#parts;
     const { disk, random } = runtime;
-    const [{ end, start }, before] = [log, await this.readLastTable()];
+    const { end, start } = log;
+    const before = await this.readLastTable();
     // Use epoch 0, which precedes the epoch of any master.
     const folder = `${this.#folder}${offsetName(start)}_0_${random.bytes(8).toString('hex')}/`;
     replaceFile(disk, this.#notePath, folder);

@@ -66,7 +66,8 @@ function addQueue(parts: PlanParts, plan: Plan, tiered: Span, reader: TieredQueu
     if (span.first < span.end) list.push(span);
   };
   add(plan.spans, { queue, first, end: Math.min(tiered.end, min) });
-  const [gapStart, beyondStart] = [Math.max(first, tiered.end), Math.max(first, max)];
+  const gapStart = Math.max(first, tiered.end);
+  const beyondStart = Math.max(first, max);
   add(plan.losses, { queue, first: gapStart, end: min, reason: REASONS.notTiered });
   add(plan.losses, { queue, first: beyondStart, end: tiered.end, reason: REASONS.beyond });
 }

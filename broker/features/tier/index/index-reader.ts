@@ -79,7 +79,8 @@ export class IndexReader {
     const bounds = await this.#history.readCached(file, boundsAt, 2 * WORD_BYTES);
     const positionOf = (at: number): number =>
       file.indexAt + entriesAt(file) + bounds.readUInt32BE(at) * ENTRY_BYTES;
-    const [start, chunks] = [positionOf(0), [] as Range[]];
+    const start = positionOf(0);
+    const chunks: Range[] = [];
     for (let end = positionOf(WORD_BYTES); end > start; end -= CHUNK_BYTES) {
       const position = Math.max(start, end - CHUNK_BYTES);
       chunks.push({ position, bytes: end - position });

@@ -55,7 +55,8 @@ export class IndexWriter {
   /** `position` has no meaning in the counting pass. Throws `DiskError`. */
   add(record: ScannedRecord, seed: number, position: number): void {
     const { buffer, size, storeTimestamp } = record;
-    const [scan, at] = [this.#scan, record.logOffset - this.#file.start];
+    const scan = this.#scan;
+    const at = record.logOffset - this.#file.start;
     this.#entry.view.setUint32(2 * WORD_BYTES, position);
     this.#add(KIND.logOffset, at, size, 0);
     scan.run(buffer, record.propertiesStart, record.ownPropertiesEnd);

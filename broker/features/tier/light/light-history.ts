@@ -85,7 +85,8 @@ export class LightHistory {
     const all = await this.#placesOf(past, mark);
     const places = all.filter(({ offset }) => offset >= from).slice(0, PART_RECORDS_MAX);
     const records: LightRecord[] = [];
-    let [bytes, end] = [0, from];
+    let bytes = 0;
+    let end = from;
     while (places.length > 0 && bytes < PART_BYTES) {
       const read = async ({ offset, position }: Place) => ({
         offset,
@@ -107,7 +108,8 @@ export class LightHistory {
     const files = past.files.filter(({ lastMs }) => lastMs >= timeMs);
     for (const mark of await this.findMarks({ ...past, files }, 0)) {
       const places = await this.#placesOf(past, mark);
-      let [low, high] = [0, places.length];
+      let low = 0;
+      let high = places.length;
       while (low < high) {
         const middle = high === places.length ? high - 1 : Math.floor((low + high) / 2);
         const record = await this.#search.readServed(mark.file, (places[middle] as Place).position);

@@ -46,7 +46,8 @@ export async function clean(parts: CleaningParts, signal: AbortSignal): Promise<
   }
   const errors = await markExpired(parts, signal);
   await ownership.whenAlone(signal);
-  const [{ files }, beforeMs] = [catalog, parts.oldestBackupMs()];
+  const { files } = catalog;
+  const beforeMs = parts.oldestBackupMs();
   await parts.whenSafe();
   const removable = await listRemovable(parts, files, beforeMs);
   if (removable === undefined) {

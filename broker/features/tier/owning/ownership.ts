@@ -131,7 +131,8 @@ export class Ownership {
       await sleep(this.#parts.runtime.clock, PAUSES_MS.unclaimed, signal);
     }
     if (this.#dispute === undefined) return;
-    const [{ address, untilMs }, { folder }] = [this.#dispute, this.#parts];
+    const { address, untilMs } = this.#dispute;
+    const { folder } = this.#parts;
     throw new BucketError(
       `Cannot remove expired objects until ${showTime(untilMs)}: two clusters have used ${folder}, one at ${address}. If only this one uses it now, delete ${marksIn(folder)}`,
     );
@@ -267,7 +268,8 @@ export class Ownership {
   /** Returns whether this stranger has become the successor. */
   #admitIfAlone(): boolean {
     const { place, runtime } = this.#parts;
-    const [nowMs, owner] = [runtime.clock.wallMs(), this.#writers.find(isRunning)];
+    const nowMs = runtime.clock.wallMs();
+    const owner = this.#writers.find(isRunning);
     if (owner) this.#refusal = { address: owner.mark.address, untilMs: nowMs + DISPUTE_MS };
     if (this.#writers.length > 0 || (this.#refusal?.untilMs ?? 0) > nowMs) return false;
     this.#refusal = undefined;

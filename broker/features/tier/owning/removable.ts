@@ -52,7 +52,8 @@ export async function listRemovable(
   const { bucket, folder } = parts;
   const byAttempt = new Map(files.map((file) => [attemptOf(file), file]));
   const unlisted = new Map<string, Unlisted>();
-  const [keys, doubted] = [[] as string[], new Set<TieredFile>()];
+  const keys: string[] = [];
+  const doubted = new Set<TieredFile>();
   const judgeListed = (file: TieredFile, pack: number, key: string): void => {
     const unusedMs = unusedSince(file, pack) ?? Infinity;
     if (unusedMs >= beforeMs) return;
@@ -85,7 +86,8 @@ function judgeUnlisted(
   files: readonly TieredFile[],
   unlisted: Unlisted,
 ): number | 'keeps all' {
-  const [{ attempts, epoch, isOff }, { attempt }] = [parts, unlisted];
+  const { attempts, epoch, isOff } = parts;
+  const { attempt } = unlisted;
   if (isNew(parts, attempt)) return Infinity;
   const before = files.findLast(({ start }) => start <= attempt.start);
   const listed = attempt.start < (before?.end ?? 0) ? before : undefined;

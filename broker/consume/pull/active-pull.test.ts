@@ -14,8 +14,8 @@ import { Topic } from '../../tables/topics/topic.ts';
 import { newTopic } from '../../tables/topics/topic-config.ts';
 import { ActivePull } from './active-pull.ts';
 import { ColdReads } from './cold-reads.ts';
-import type { PullParts } from './pull-parts.ts';
 import type { PullPermit } from './pull-permit.ts';
+import type { PullParts } from './pull-request.ts';
 import type { PullTerms } from './pull-terms.ts';
 
 /** The error of a disk with broken sectors. */

@@ -18,10 +18,10 @@ import {
   PULL_HEADER_BYTES_MAX,
   type PullStatus,
   putPullHeader,
+  sendMessages,
 } from './pull-answer.ts';
-import { sendMessages } from './pull-body.ts';
-import type { PullParameters, PullParts } from './pull-parts.ts';
 import { type PullPermit, requireMode } from './pull-permit.ts';
+import type { PullParameters, PullParts } from './pull-request.ts';
 import type { PullTerms } from './pull-terms.ts';
 import type { Visit } from './zone-reads.ts';
 

@@ -12,8 +12,7 @@ import {
 } from '../../../protocol/mod.ts';
 import { BROKER_AT, pullHeader, sendHeader, withBroker } from '../../../test/fakes/broker-world.ts';
 import { runsOf } from '../../../test/levels/level.ts';
-import { KnownTerms } from './known-terms.ts';
-import { PullTerms } from './pull-terms.ts';
+import { KnownTerms, PullTerms } from './pull-terms.ts';
 
 const { PULL_MESSAGE, LITE_PULL_MESSAGE } = brokerRequests;
 const COMMIT = 1;

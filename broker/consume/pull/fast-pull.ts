@@ -13,7 +13,7 @@ import {
 } from '../../../network/remoting/mod.ts';
 import { type HeaderScan, ONEWAY_FLAG, PULL_FLAG } from '../../../protocol/mod.ts';
 import { ActivePull } from './active-pull.ts';
-import { isOfPushConsumer } from './missing-heartbeats.ts';
+import { isOfPushConsumer } from './pull.ts';
 import type { Terms } from './pull-permit.ts';
 import { deadlineOf, type PullHandlerParts, type PullName } from './pull-request.ts';
 

@@ -1,15 +1,31 @@
 /** Requests for single messages: by log offset or by queue offset. */
-
 import type { Handlers, ServerConnection } from '../../../network/remoting/mod.ts';
 import { consumeQueueAnswer } from '../../../protocol/bodies/mod.ts';
-import { type brokerRequests, Failure, WITHHELD_RECORD } from '../../../protocol/mod.ts';
+import {
+  type brokerRequests,
+  type DecodedRecord,
+  decodeRecords,
+  Failure,
+  javaHash,
+  PROPERTY,
+  parseProperties,
+  WITHHELD_RECORD,
+} from '../../../protocol/mod.ts';
 import { andThen } from '../../../runtime/mod.ts';
-import type { LogStore, RecordStore } from '../../../store/mod.ts';
+import {
+  type ConsumeQueue,
+  type LogStore,
+  QueueEntries,
+  type RecordStore,
+  type StoredTopic,
+  type TopicTier,
+} from '../../../store/mod.ts';
 import type { Consumers } from '../../clients/consumers.ts';
 import { subscriptionData } from '../../clients/subscription.ts';
 import { beingRepaired, findMessage, type NamedMessages } from '../../storing/named-messages.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
-import { listEntries } from './queue-entries.ts';
+
+const ENTRIES_MAX = 1000;
 
 type Names = 'VIEW_MESSAGE_BY_ID' | 'QUERY_CONSUME_QUEUE';
 
@@ -73,4 +89,58 @@ export function bodyOf(records: readonly Buffer[], { answerBytesMax }: ServerCon
     'SystemBusy',
     'Cannot send these large messages now: unsent answers fill the memory, ask again',
   );
+}
+
+interface Wanted {
+  readonly queueId: number;
+  readonly index: number;
+  readonly count: number;
+}
+
+/** A queue's entries as tools show them. May return fewer than `count`, even if the queue has more. */
+function listEntries(store: RecordStore, topic: StoredTopic, wanted: Wanted) {
+  const count = Math.min(Math.max(wanted.count, 0), ENTRIES_MAX);
+  const readDisk = () => {
+    const queue = topic.queue(wanted.queueId);
+    const { maxOffset: maxQueueIndex, minOffset } = queue;
+    const tier = queue.topic.cleanup?.tier;
+    const minQueueIndex = tier === undefined ? minOffset : Math.min(minOffset, queue.servedFrom);
+    const first = Math.max(wanted.index, minQueueIndex);
+    const ends = { minQueueIndex, maxQueueIndex };
+    if (tier === undefined || first >= minOffset) {
+      return { ends, list: listOnDisk(queue, first, count) };
+    }
+    return { ends, list: listTiered(tier, queue, first, count) };
+  };
+  return andThen(store.whenLoaded(readDisk), ({ ends, list }) =>
+    andThen(list, (queueData) => ({ ...ends, queueData })),
+  );
+}
+
+function listOnDisk(queue: ConsumeQueue, first: number, count: number) {
+  const run = new QueueEntries();
+  queue.entries(first, count, run);
+  return Array.from({ length: run.count }, (_, entry) => ({
+    physicOffset: run.logOffset(entry),
+    physicSize: run.size(entry),
+    tagsCode: run.tagsCode(entry),
+    eval: false,
+  }));
+}
+
+/** Messages that have left the disk have no entries, so these are made from their records. */
+async function listTiered(tier: TopicTier, queue: ConsumeQueue, first: number, count: number) {
+  await new Promise<void>((resolve) => void (tier.loads(queue, first, resolve) || resolve()));
+  const found = tier.find(queue, first, false);
+  if (found === undefined) {
+    throw new Failure('SystemBusy', 'Cannot read tiered storage now: ask again');
+  }
+  const records: DecodedRecord[] = [];
+  for (const record of decodeRecords(found.records)) if (records.push(record) > count) break;
+  return records.slice(0, count).map(({ logOffset, properties, size }) => ({
+    physicOffset: logOffset,
+    physicSize: size,
+    tagsCode: javaHash(parseProperties(properties).get(PROPERTY.TAGS) ?? ''),
+    eval: false,
+  }));
 }

@@ -1,4 +1,6 @@
-/** Encodes a pull's answer header from prepared pieces, with the same bytes as `encodeCommand`. */
+/** Sends a pull's answer. The header is made of prepared pieces, with the same bytes as `encodeCommand`. */
+
+import type { ServerConnection } from '../../../network/remoting/mod.ts';
 import {
   ANSWER_FLAG,
   binaryField,
@@ -9,7 +11,7 @@ import {
   VERSION,
   ViewCache,
 } from '../../../protocol/mod.ts';
-import type { ReadStatus } from '../../../store/mod.ts';
+import type { DeliveryStore, QueueRead, ReadStatus } from '../../../store/mod.ts';
 
 export type PullStatus = ReadStatus | 'OFFSET_RESET';
 
@@ -54,6 +56,37 @@ export function codeOf(status: PullStatus, offset: number): number {
     case 'OFFSET_RESET':
       return responseCodes.PULL_OFFSET_MOVED;
   }
+}
+
+export type PutHeader = (output: Buffer, at: number) => number;
+
+/**
+ * Sends a header and the messages. Returns false if the log does not contain the expected records.
+ * Throws `DiskError` if the log cannot be read. In both cases nothing is sent.
+ *
+ * Long ranges of the log are lent to the connection and sent without a copy. Ranges are short if
+ * messages of other queues lie in between. A few short ranges are copied directly after the header.
+ * Many short ranges are copied into a buffer of the store.
+ */
+export function sendMessages(
+  connection: ServerConnection,
+  read: QueueRead,
+  store: DeliveryStore,
+  putHeader: PutHeader,
+): boolean {
+  if (read.transfer === 'copy') {
+    const at = connection.reserve(PULL_HEADER_BYTES_MAX + read.bytes);
+    const start = putHeader(connection.output, at);
+    if (!store.copy(read, connection.output, start)) return false;
+    connection.outputEnd = start + read.bytes;
+    return true;
+  }
+  const lent = store.lend(read);
+  if (lent === undefined) return false;
+  const at = connection.reserve(PULL_HEADER_BYTES_MAX);
+  connection.outputEnd = putHeader(connection.output, at);
+  connection.lend(lent.buffers, () => lent.giveBack());
+  return true;
 }
 
 const views = new ViewCache();

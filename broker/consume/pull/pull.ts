@@ -1,18 +1,25 @@
 /** Pull requests: checked, then answered with messages or held until some arrive. */
-
 import { type Handler, type Handlers, NO_ANSWER } from '../../../network/remoting/mod.ts';
-import { type brokerRequests, CLIENT_ID, isOneway, MASTER_ID } from '../../../protocol/mod.ts';
+import {
+  type brokerRequests,
+  CLIENT_ID,
+  Failure,
+  isOneway,
+  MASTER_ID,
+  PULL_FLAG,
+} from '../../../protocol/mod.ts';
 import { sleep } from '../../../runtime/mod.ts';
 import type { DividedPull } from '../../clients/consumer-versions.ts';
+import type { SubscriptionRefresh } from '../../clients/subscription-refresh.ts';
 import { hasElections } from '../../config.ts';
 import { ActivePull } from './active-pull.ts';
 import { pullLogical } from './logical-pull.ts';
-import type { PullParameters } from './pull-parts.ts';
 import { requireMode } from './pull-permit.ts';
 import {
   findCommit,
   type PullHandlerParts,
   type PullName,
+  type PullParameters,
   type PullRequest,
   parametersOf,
   termsOf,
@@ -95,4 +102,48 @@ function startDivided(
 /** The client's zone. Undefined without elections, because zone reads need to know who is in sync. */
 function findZone({ config }: PullHandlerParts, named = ''): string | undefined {
   return named !== '' && hasElections(config) ? named.toLowerCase() : undefined;
+}
+
+/** If a pull needs a subscription that the broker lacks, asks the client to send it and pull again. */
+export function withMissingHeartbeats(
+  refresh: SubscriptionRefresh,
+  { PULL_MESSAGE: pull }: Handlers<Table>,
+): Partial<Handlers<Table>> {
+  return {
+    PULL_MESSAGE: (request) => {
+      const { connection, header } = request;
+      const reading = { group: header.consumerGroup, topic: header.topic };
+      try {
+        const response = pull(request);
+        if (isOfPushConsumer(header.sysFlag)) refresh.askIfStranger(reading, connection);
+        return response;
+      } catch (error) {
+        if (!lacksHeartbeat(refresh, request, error)) throw error;
+        const asked = refresh.ask(reading, connection);
+        if (!isOfPushConsumer(header.sysFlag)) throw error;
+        return asked.then((hasHelped) => {
+          // Use `FlowControl`: a Java client retries it after 20 ms, but other refusals after 1 s.
+          throw hasHelped
+            ? new Failure('FlowControl', 'The subscription is new: pull again')
+            : error;
+        });
+      }
+    },
+  };
+}
+
+/** Recognizes a push consumer's pull by its flags: it may wait, and it carries no subscription. */
+export function isOfPushConsumer(sysFlag: number): boolean {
+  return (sysFlag & (PULL_FLAG.suspend | PULL_FLAG.subscription)) === PULL_FLAG.suspend;
+}
+
+function lacksHeartbeat(
+  refresh: SubscriptionRefresh,
+  { connection, header }: PullRequest,
+  error: unknown,
+): error is Failure {
+  if (!(error instanceof Failure)) return false;
+  const isOld = error.name === 'SubscriptionNotLatest';
+  if (refresh.hasHeartbeat(header.consumerGroup, connection)) return isOld;
+  return isOfPushConsumer(header.sysFlag) && (isOld || error.name === 'SubscriptionNotFound');
 }

@@ -11,8 +11,7 @@ import { HeldRequest } from '../../clients/held-requests.ts';
 import { isSameAttempt, lockAfterPop } from '../../consume/pop/order-lock.ts';
 import { requireReadable } from '../../consume/pop/request-checks.ts';
 import type { Topic } from '../../tables/topics/topic.ts';
-import { readMessages } from './light/reading.ts';
-import { loadsMessages } from './light/tiered.ts';
+import { loadsMessages, readMessages } from './light/reading.ts';
 import type { LiteConsumers } from './lite-consumers.ts';
 import type { LiteClient, LiteGroup, Subscriber, WaitingPop } from './lite-group.ts';
 

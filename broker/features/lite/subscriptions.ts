@@ -15,7 +15,7 @@ import {
 } from '../../../protocol/mod.ts';
 import type { LightQueue } from '../../../store/mod.ts';
 import { MEMORY_PER_NAME } from '../../send/light-routing.ts';
-import { findOffsetByTime } from './light/tiered.ts';
+import { findOffsetByTime } from './light/reading.ts';
 import type { LiteConsumers } from './lite-consumers.ts';
 import { LiteClient, type LiteGroup } from './lite-group.ts';
 

@@ -11,7 +11,7 @@ import type { TieredFile } from '../../../protocol/bodies/mod.ts';
 import { type Clock, sleep } from '../../../runtime/mod.ts';
 import type { QueueStore, RetentionStore } from '../../../store/mod.ts';
 import type { TierCatalog } from './catalog.ts';
-import type { TierFailures } from './failures.ts';
+import type { TierFailures } from './reporting.ts';
 import type { UploadDamage } from './upload-damage.ts';
 
 const VALID_MS = 60_000;

@@ -24,12 +24,12 @@ import { HeldPull, type PolledQueue } from '../../../clients/long-polling.ts';
 import type { SetBack } from '../../../clients/lost-offsets/reader-checks.ts';
 import { filterOf } from '../../../clients/subscription.ts';
 import { codeOf, type PullStatus } from '../../../consume/pull/pull-answer.ts';
-import type { PullParameters } from '../../../consume/pull/pull-parts.ts';
 import {
   type PermitLookups,
   type PullPermit,
   permitPull,
 } from '../../../consume/pull/pull-permit.ts';
+import type { PullParameters } from '../../../consume/pull/pull-request.ts';
 import {
   findCommit,
   type PullName,
@@ -41,8 +41,13 @@ import { unstoredTopic } from '../../../tables/topics/topic.ts';
 import { newTopic } from '../../../tables/topics/topic-config.ts';
 import type { LightOffsets } from './light-offsets.ts';
 import type { LightParts } from './parts.ts';
-import { examinedBy, type LightMessages, type LightQuery, readMessages } from './reading.ts';
-import { loadsMessages } from './tiered.ts';
+import {
+  examinedBy,
+  type LightMessages,
+  type LightQuery,
+  loadsMessages,
+  readMessages,
+} from './reading.ts';
 
 type PullResponse = Response<typeof brokerRequests, PullName>;
 

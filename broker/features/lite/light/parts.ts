@@ -1,5 +1,6 @@
 /** The dependencies that the modules for light queues and lite topics share. */
 import type { Clock, Log } from '../../../../runtime/mod.ts';
+import type { QueueStore, SearchStore } from '../../../../store/mod.ts';
 import type { Consumers } from '../../../clients/consumers.ts';
 import type { DeliveryCounts } from '../../../clients/delivery-counts.ts';
 import type { HeldMemory } from '../../../clients/held-memory.ts';
@@ -15,9 +16,11 @@ import type { RequireShare } from '../../../tables/files/table-limit.ts';
 import type { SubscriptionGroups } from '../../../tables/groups/subscription-groups.ts';
 import type { ConsumerOffsets, KeptCommits } from '../../../tables/offsets/consumer-offsets.ts';
 import type { Topics } from '../../../tables/topics/topics.ts';
-import type { TieredParts } from './tiered.ts';
+import type { LightReads } from '../../tier/light/light-reads.ts';
 
-export interface LightParts extends TieredParts {
+export interface LightParts {
+  readonly store: QueueStore & SearchStore;
+  readonly tiering: { readonly light: LightReads | undefined };
   readonly clock: Clock;
   readonly log: Log;
   readonly config: BrokerConfig;

@@ -15,7 +15,7 @@ import type { LightJournal } from './light-journal.ts';
 import type { LightOffsets } from './light-offsets.ts';
 import type { LightPulls } from './light-pulls.ts';
 import type { LightParts } from './parts.ts';
-import { findEarliestTime, findOffsetByTime } from './tiered.ts';
+import { findEarliestTime, findOffsetByTime } from './reading.ts';
 
 type Table = typeof brokerRequests;
 type BrokerHandlers = Partial<Handlers<Table>>;

@@ -1,4 +1,4 @@
-/** Reads the messages of a light queue for a consumer. */
+/** Reads the messages of a light queue, from the log or, if they have left it, from tiered storage. */
 import {
   decodeRecord,
   encodeRecord,
@@ -6,9 +6,10 @@ import {
   PROPERTY,
   PropertyList,
 } from '../../../../protocol/mod.ts';
-import type { LightEntry, LightQueue } from '../../../../store/mod.ts';
+import type { Boundary, LightEntry, LightQueue, LightRead } from '../../../../store/mod.ts';
+import type { LightPart } from '../../tier/light/light-history.ts';
+import type { LightReads } from '../../tier/light/light-reads.ts';
 import type { LightParts } from './parts.ts';
-import { type TieredPart, tierOf } from './tiered.ts';
 
 /** Maximum number of messages that a filter examines for one answer. */
 const EXAMINED_MAX = 256;
@@ -78,7 +79,7 @@ export function readMessages(
 }
 
 /** If `part` is undefined, the messages are still loading, and the reader stays at its offset. */
-function selectTiered(part: TieredPart | undefined, query: LightQuery): LightMessages {
+function selectTiered(part: LightPart | undefined, query: LightQuery): LightMessages {
   const records: Buffer[] = [];
   const offsets: number[] = [];
   let bytes = 0;
@@ -126,4 +127,70 @@ function isFull(
 ): boolean {
   if (hasBegun && endsRead?.() === true) return true;
   return count >= messagesMax || (bytes > bytesMax && (count > 0 || mayBeEmpty === true));
+}
+
+function tierOf(
+  { tiering }: LightParts,
+  queue: LightQueue,
+  offset: number,
+): LightReads | undefined {
+  return queue.isOnlyInTier(offset) ? tiering.light : undefined;
+}
+
+/** Like `loads` of the store's light queues, but also loads messages from tiered storage. */
+export function loadsMessages(
+  parts: LightParts,
+  reads: readonly LightRead[],
+  done: () => void,
+): boolean {
+  const { light } = parts.store;
+  if (parts.tiering.light === undefined) return light.loads(reads, done);
+  const loadsTiered = (): boolean => {
+    let waiting = 0;
+    const onLoaded = (): void => {
+      if (--waiting === 0) done();
+    };
+    for (const { name, offset } of reads) {
+      const queue = light.find(name);
+      if (queue && tierOf(parts, queue, offset)?.loads(queue, offset, onLoaded)) waiting++;
+    }
+    return waiting > 0;
+  };
+  return light.loads(reads, () => loadsTiered() || done()) || loadsTiered();
+}
+
+/** 0 if there is no such queue. Rejects with a `Failure` if the tier cannot tell. */
+export async function findOffsetByTime(
+  parts: LightParts,
+  name: string,
+  timeMs: number,
+  boundary: Boundary,
+): Promise<number> {
+  const { store } = parts;
+  const fromMs = boundary === 'LOWER' ? timeMs : timeMs + 1;
+  const { first, servedFrom } = await store.whenLoaded(() => {
+    const queue = store.light.find(name);
+    if (queue === undefined) return { first: 0, servedFrom: 0 };
+    const inLog = store.lightOffsetByTime(queue, fromMs, 'LOWER');
+    const tier = tierOf(parts, queue, inLog - 1);
+    return { servedFrom: queue.servedFrom, first: tier?.findByTime(queue, fromMs) ?? inLog };
+  });
+  return boundary === 'LOWER' ? await first : Math.max(servedFrom, (await first) - 1);
+}
+
+/** The time of the oldest message; undefined if there is none. Rejects like `findOffsetByTime`. */
+export async function findEarliestTime(
+  parts: LightParts,
+  name: string,
+): Promise<number | undefined> {
+  const { store } = parts;
+  const offset = await findOffsetByTime(parts, name, 0, 'LOWER');
+  await new Promise<void>(
+    (done) => loadsMessages(parts, [{ name, offset, count: 1 }], done) || done(),
+  );
+  const queue = store.light.find(name);
+  const tiered = queue && tierOf(parts, queue, offset)?.find(queue, offset)?.records[0];
+  return tiered
+    ? decodeRecord(tiered.record).storeTimestamp
+    : queue && store.lightStoreTimeOf(queue, offset);
 }

@@ -6,10 +6,12 @@
  * options it gets. It calls a backup damaged only because of what the bucket has answered.
  */
 import { type Bucket, BucketError } from '../../../../network/bucket/mod.ts';
+import type { TieredFile } from '../../../../protocol/bodies/mod.ts';
 import { DiskError, type Runtime, uuid } from '../../../../runtime/mod.ts';
-import { StoreError } from '../../../../store/mod.ts';
+import { type QueueStore, StoreError } from '../../../../store/mod.ts';
 import type { BrokerConfig } from '../../../config.ts';
 import { KeyFile } from '../../../security/keys/key-file.ts';
+import { readBack } from '../../../storing/journal/records.ts';
 import { showTime } from '../../../storing/times.ts';
 import { bucketOf, type OpenBucket, originOf } from '../../backup/backups.ts';
 import {
@@ -23,7 +25,8 @@ import { encryptedBucket } from '../../backup/encrypted-bucket.ts';
 import { LogFiles } from '../../backup/log-files.ts';
 import { patientBucket } from '../../backup/patient-bucket.ts';
 import { makeStore, openStore } from '../../backup/restoring.ts';
-import { readTieredFiles, requireTieredObjects } from './tiered-objects.ts';
+import { nameOf } from '../packs.ts';
+import { allPacks, isInUse, objectBytes, unusedSince } from '../tiered-file.ts';
 
 export interface CheckOptions {
   readonly open: OpenBucket;
@@ -132,4 +135,38 @@ async function requireWholeRecords(
     if (!(error instanceof StoreError)) throw error;
     throw new DamagedBackup(`the record at ${damagedAt} had changed before it was backed up`);
   }
+}
+
+/** The files in use, according to the snapshot with which a restored log ends. */
+function readTieredFiles(store: QueueStore): TieredFile[] {
+  const files = new Map<string, TieredFile | undefined>();
+  for (const { record } of readBack(store)) {
+    for (const { key, value } of record?.tier ?? []) if (!files.has(key)) files.set(key, value);
+    if (record?.beginsSnapshot === true || record?.beginsSpare === true) break;
+  }
+  return [...files.values()].filter((file) => file !== undefined).filter(isInUse);
+}
+
+/**
+ * The objects are listed and not read: they may be terabytes. Resolves with their number. Rejects with
+ * a `DamagedBackup` or a `BucketError`.
+ */
+async function requireTieredObjects(
+  bucket: Pick<Bucket, 'list'>,
+  files: readonly TieredFile[],
+): Promise<number> {
+  let count = 0;
+  for (const file of files) {
+    const listed = (await Array.fromAsync(bucket.list(file.folder))).flat();
+    const sizes = new Map(listed.map(({ key, bytes }) => [key, bytes]));
+    for (const pack of allPacks(file).filter((one) => unusedSince(file, one) === undefined)) {
+      const name = nameOf(file, pack);
+      if (sizes.get(name) !== objectBytes(file, pack)) {
+        const state = sizes.has(name) ? 'has another size' : 'is missing';
+        throw new DamagedBackup(`the tiered object ${name} ${state}`);
+      }
+      count++;
+    }
+  }
+  return count;
 }

@@ -9,15 +9,19 @@
  */
 import { type Bucket, BucketError } from '../../../../network/bucket/mod.ts';
 import type { TieredFile } from '../../../../protocol/bodies/mod.ts';
-import { DISPUTE_MS } from '../../backup/store-place.ts';
+import { DISPUTE_MS, type StorePlace } from '../../backup/store-place.ts';
 import type { TierCatalog } from '../catalog.ts';
 import { attemptOf } from '../packs.ts';
 import { unusedSince } from '../tiered-file.ts';
-import { type Attempt, type LogAttempts, parsePackName } from './attempts.ts';
-import { type InheritedParts, isInDoubt } from './inherited.ts';
+import { type Attempt, hasFingerprints, type LogAttempts, parsePackName } from './attempts.ts';
 import { OWN_ID_REMEDY } from './ownership.ts';
 
-export interface RemovableParts extends InheritedParts {
+export interface RemovableParts {
+  readonly place: Pick<StorePlace, 'movedUntilMs' | 'sinceMs'>;
+  /** The store time of a record that is appended now. */
+  readonly nowMs: () => number;
+  /** The time before which messages with the default retention have expired. */
+  readonly usualCutoffMs: () => number;
   readonly bucket: Pick<Bucket, 'list'>;
   readonly catalog: TierCatalog;
   readonly attempts: LogAttempts;
@@ -30,7 +34,7 @@ export interface RemovableParts extends InheritedParts {
 
 export interface Removable {
   readonly keys: readonly string[];
-  /** The files with unused objects that stay for now (`inherited.ts`). */
+  /** The files with unused objects that stay for now (see `isInDoubt`). */
   readonly doubted: ReadonlySet<TieredFile>;
 }
 
@@ -125,4 +129,22 @@ function keepsAll(
   throw new BucketError(
     `Cannot remove expired objects: ${folder}${attempt.name}/ is from another copy of this log, which may need them. ${OWN_ID_REMEDY}. If that copy is gone for good, delete its uploads`,
   );
+}
+
+/**
+ * Whether another cluster may need an object of `file` that this one has not needed since `unusedMs`.
+ *
+ * What a store found in its catalog when it arrived (`../../backup/store-place.ts`), another cluster may
+ * have in its catalog too: this store may be a copy, or the replica of one. Such objects are removed
+ * later than others, which is no failure.
+ *
+ * The week counts from when the object became unused, if that was before the arrival. So a broker that
+ * gets a new address at each start still removes everything in the end.
+ */
+function isInDoubt(parts: RemovableParts, file: TieredFile, unusedMs: number): boolean {
+  const { sinceMs } = parts.place;
+  if (file.uploadedMs > sinceMs) return false;
+  if (Math.min(sinceMs, unusedMs) + DISPUTE_MS > parts.nowMs()) return true;
+  // A master of Gantry 0.3 keeps no mark, so its silence proves nothing.
+  return !hasFingerprints(file) && file.lastMs >= parts.usualCutoffMs();
 }

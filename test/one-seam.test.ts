@@ -2,9 +2,9 @@
 import { expect, test } from 'vitest';
 import { readTree } from '../tools/tree.ts';
 
-const ROLES = ['broker', 'container', 'controller', 'nameserver', 'proxy'];
+const ROLES = ['broker', 'cli/container/server', 'controller', 'nameserver', 'proxy'];
 const sources = readTree().filter(
-  ({ path }) => ROLES.includes(path.split('/')[0] ?? '') && /(?<!\.test)\.ts$/.test(path),
+  ({ path }) => ROLES.some((role) => path.startsWith(`${role}/`)) && /(?<!\.test)\.ts$/.test(path),
 );
 const filesWith = (pattern: RegExp): string[] =>
   sources.flatMap(({ path, text }) => (pattern.test(text) ? path : [])).sort();

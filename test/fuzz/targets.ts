@@ -57,7 +57,7 @@ export const targets: Readonly<Record<string, Target>> = {
       'network/grpc/frame-reader.ts',
       'network/grpc/client.ts',
       'network/grpc/session.ts',
-      'grpc/stream',
+      'network/grpc/stream',
       'network/grpc/receiver.ts',
       'network/grpc/settings.ts',
       'network/grpc/gzip.ts',
@@ -76,7 +76,7 @@ export const targets: Readonly<Record<string, Target>> = {
   },
   hpack: {
     load: () => import('./targets/hpack.ts'),
-    sources: ['grpc/header-', 'network/grpc/huffman.ts', 'network/grpc/request-headers.ts'],
+    sources: ['network/grpc/header-', 'network/grpc/huffman.ts', 'network/grpc/request-headers.ts'],
   },
   protobuf: {
     load: () => import('./targets/protobuf.ts'),

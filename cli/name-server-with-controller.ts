@@ -28,9 +28,9 @@ export async function runNameServerWithController(options: RoleArguments): Promi
       registry,
     });
     const nameServer = await startNameServer(runtime, config, more);
-    nameServer.registry.otherPages = async () => [
+    nameServer.registry.otherPages.push(async () => [
       await printPage(registry, () => endOfTurn(runtime.clock)),
-    ];
+    ]);
     return {
       address: nameServer.address,
       registry: nameServer.registry,

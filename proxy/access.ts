@@ -35,8 +35,7 @@ import { type Address, type Clock, type FairShares, type Runtime } from '../runt
 import { type CallName, calls, type Request } from './api/calls.ts';
 import { type CodeName, ignoreFailure, StatusError } from './api/status.ts';
 import { AskedSignatures, type Proof, type SignedText } from './cluster/asked-signatures.ts';
-import type { Cluster } from './cluster/cluster.ts';
-import { Users } from './cluster/users.ts';
+import type { Users } from './cluster/users.ts';
 import type { ProxyConfig } from './config.ts';
 import type { ProxyMeter } from './metrics.ts';
 import { signedTimeCheck } from './sign-in/signed-time.ts';
@@ -115,7 +114,7 @@ interface AccessParts {
   readonly runtime: Runtime;
   readonly tokens: Tokens | undefined;
   readonly config: ProxyConfig;
-  readonly cluster: Cluster;
+  readonly users: Users;
   readonly metrics: ProxyMeter;
   readonly noteRefusal: NoteRefusal;
   readonly shares: FairShares;
@@ -138,7 +137,7 @@ export class ProxyAccess {
   readonly #config: ProxyConfig;
   readonly #connections: ConnectionQuota;
 
-  constructor({ runtime, config, cluster, metrics, noteRefusal, shares, tokens }: AccessParts) {
+  constructor({ runtime, config, users, metrics, noteRefusal, shares, tokens }: AccessParts) {
     const { clock, log } = runtime;
     this.#connections = new ConnectionQuota(clock, noteRefusal);
     this.#config = config;
@@ -153,7 +152,7 @@ export class ProxyAccess {
         call.onCancel?.();
       },
     });
-    this.#users = new Users(runtime, config, cluster);
+    this.#users = users;
     this.#asked = new AskedSignatures(clock, this.#users);
     this.#guard = new RemotingGuard({
       clock,

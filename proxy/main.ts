@@ -47,6 +47,7 @@ import { Clients } from './clients/clients.ts';
 import { liteHandlers } from './clients/lite-handlers.ts';
 import { Cluster } from './cluster/cluster.ts';
 import { routeHandlers } from './cluster/route-handlers.ts';
+import { Users } from './cluster/users.ts';
 import type { ProxyConfig } from './config.ts';
 import { ApiService } from './http/service.ts';
 import { type ClientLabels, type ProxyMeter, proxyMetrics } from './metrics.ts';
@@ -149,7 +150,9 @@ function makeShared(
     bufferBytesMax: bufferBytes,
   });
   const isOpenByOmission = !config.authenticationEnabled && !given.has('authenticationEnabled');
-  const cluster = new Cluster(runtime, config, toBrokers, isOpenByOmission);
+  const tenants = { findTenant: (userName: string) => users?.findTenant(userName) };
+  const cluster: Cluster = new Cluster(runtime, config, toBrokers, tenants, isOpenByOmission);
+  const users = config.authenticationEnabled ? new Users(runtime, config, cluster) : undefined;
   const settlement = new Settlement(clock, cluster, config.enableBatchAck, noteRefusal);
   const spans = spansOf(runtime, config, metrics);
   return {
@@ -160,6 +163,7 @@ function makeShared(
     limits,
     config,
     cluster,
+    users,
     settlement,
     noteRefusal,
     clients: new Clients({
@@ -201,10 +205,9 @@ function makeParts(
   given: ReadonlySet<string>,
 ) {
   const parts = makeShared(runtime, config, metrics, given);
-  const { bufferBytes, limits, noteRefusal } = parts;
-  const access = config.authenticationEnabled
-    ? new ProxyAccess({ ...parts, runtime, metrics, tokens: Tokens.open(plainOf(runtime), config) })
-    : undefined;
+  const { bufferBytes, limits, noteRefusal, users } = parts;
+  const tokens = users && Tokens.open(plainOf(runtime), config);
+  const access = users && new ProxyAccess({ ...parts, runtime, metrics, users, tokens });
   const handlers = handlersOf(parts);
   const service = new Service(runtime, handlers, parts.callLog, access);
   const http = new ApiService({ ...parts, runtime, handlers, access });

@@ -163,18 +163,24 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, held: Held, comm
   const startedMs = clock.monotonicMs();
   const found = openFiles(runtime, options, held.background, committed);
   const { wasCrash, segments, checkpoint, extents, indexGap: gap } = found;
-  const derived = openDerived(runtime, options, found);
-  const { dispatch, index, queues } = derived;
-
+  // Repairs need the recovered log, so the damage that recovery finds waits for them.
+  let repairs: Repairs | undefined;
   const damaged: Parameters<DamageListener>[] = [];
-  queues.onDamage = (...damage) => damaged.push(damage);
+  const derived = openDerived(runtime, options, found, (...damage) => {
+    if (repairs === undefined) damaged.push(damage);
+    else repairs.complete(...damage);
+  });
+  const { dispatch, index, queues } = derived;
+  const onUnreadable = (offset: number, bytes: number): void =>
+    void repairs?.log.check(offset, bytes);
+
   const mode: StartMode = wasCrash ? 'afterCrash' : 'afterStop';
   const recovered = recover(
     { ...derived, log: logger, segments, checkpoint, extents, gap, startsAsReplica },
     mode,
     options.confirmBy === undefined ? Number.POSITIVE_INFINITY : found.confirmedEnd,
   );
-  const log = openLog(runtime, found, options, { recovered, mode });
+  const log = openLog(runtime, { ...found, onUnreadable }, options, { recovered, mode });
   found.guard.log = log;
   const lastTimestamp = Math.max(recovered.lastTimestamp, checkpoint.newestMs);
   dispatch.lastTimestamp = lastTimestamp;
@@ -188,7 +194,7 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, held: Held, comm
   removeMisplacedQueues(disk, found.folders.queues, queues, checkpoint);
   const opened = { ...found, ...derived, log, coldLog: new ColdLog(log, derived.cold, options) };
   const repair = createRepairs(runtime, options, { ...opened, recovered });
-  queues.onDamage = (...damage) => repair.complete(...damage);
+  repairs = repair;
   for (const damage of damaged) repair.complete(...damage);
   queues.openMissing();
   found.dledger?.forgetCommitted();
@@ -372,6 +378,7 @@ function openDerived(
   runtime: StoreRuntime,
   options: StoreOptions,
   found: ReturnType<typeof openFiles>,
+  onDamage: DamageListener,
 ) {
   const { background, deps, extents, folders, guard } = found;
   const onFailure = (error: DiskError): void => guard.onFailure(error);
@@ -386,7 +393,7 @@ function openDerived(
     observers.arrival(queue),
   );
   const queues = new Queues(
-    { ...deps, log: runtime.log, extents },
+    { ...deps, log: runtime.log, extents, onDamage },
     {
       folder: folders.queues,
       fileBytes: options.consumeQueueFileBytes,

@@ -20,6 +20,7 @@ const rules: readonly [string, tidy.Rule][] = [
   ['doors only export', tidy.doors],
   ['files do not import each other in circles', tidy.circles],
   ['only the table of requests lists requests', tidy.requestLists],
+  ['no part assigns a hook of another', tidy.assignedHooks],
   ['files are named for concepts', tidy.names],
   ['functions say what they do', tidy.verbs],
   ['what is unfinished has an issue', tidy.promises],
@@ -84,6 +85,12 @@ describe('each check can fail:', () => {
       tidy.requestLists,
       file('broker/a.ts', "const slowed = ['POP_MESSAGE', 'ACK_MESSAGE'];"),
       'broker/a.ts:1 lists requests: give their rows a column',
+    ],
+    [
+      'an assigned hook',
+      tidy.assignedHooks,
+      file('store/a.ts', 'parts.log.onUnreadable = check;'),
+      'store/a.ts:1 assigns a hook: pass it to the constructor',
     ],
     [
       'no header',

@@ -25,8 +25,7 @@ export class Handling {
   readonly inbox: Inbox | undefined;
   /** Calls the application directly, without waiting for room in the pool. */
   readonly call: MessageHandler;
-  /** Called when a message is passed to a loop, or to the handler by `attempt`. */
-  onGiven: ((message: ReceivedMessage) => void) | undefined;
+  readonly #givenObservers: ((message: ReceivedMessage) => void)[] = [];
   readonly #runtime: Runtime;
   readonly #inPlaceMs: number;
 
@@ -40,12 +39,21 @@ export class Handling {
     const onMessage = options.onMessage?.bind(options);
     if (onMessage === undefined) {
       this.inbox = new Inbox(runtime.clock, (message) => {
-        this.onGiven?.(message);
+        this.#noteGiven(message);
         return tracing?.beginProcess(message, group);
       });
       this.call = this.inbox.offer.bind(this.inbox);
     } else if (tracing === undefined) this.call = onMessage;
     else this.call = (one, signal) => tracing.process(one, group, () => onMessage(one, signal));
+  }
+
+  /** Calls `observer` when a message is passed to a loop, or to the handler by `attempt`. */
+  observeGiven(observer: (message: ReceivedMessage) => void): void {
+    this.#givenObservers.push(observer);
+  }
+
+  #noteGiven(message: ReceivedMessage): void {
+    for (const notify of this.#givenObservers) notify(message);
   }
 
   async attempt(message: ReceivedMessage, hold: Hold): Promise<Outcome> {
@@ -54,7 +62,7 @@ export class Handling {
     try {
       await this.pool.run([message], async () => {
         if (isOver()) throw LEFT;
-        if (this.inbox === undefined) this.onGiven?.(message);
+        if (this.inbox === undefined) this.#noteGiven(message);
         await this.call(message, signal);
       });
       return 'done';

@@ -100,10 +100,10 @@ export class Popping {
     this.#kind = kind;
     this.#clock = member.session.runtime.clock;
     this.#invisibleMs = Math.ceil(options.invisibleMs ?? INVISIBLE_MS);
-    member.handling.onGiven = ({ properties }) => {
+    member.handling.observeGiven(({ properties }) => {
       const receipt = this.#receipts.get(properties);
       if (receipt !== undefined) receipt.isGiven = true;
-    };
+    });
   }
 
   start(): void {

@@ -40,9 +40,8 @@ export class Cluster {
   /** For the many requests about single messages, so that they do not delay other calls. */
   readonly perMessage: RemotingClient;
   /** Replaces `remoting` and `perMessage` for requests that name a user. */
-  readonly ofUsers: ByTenant<RemotingClient> = new ByTenant(this, () => this.newRemoting());
-  /** Set by the access check. */
-  findTenant: TenantsPort['findTenant'] = () => undefined;
+  readonly ofUsers: ByTenant<RemotingClient>;
+  readonly tenants: TenantsPort;
   readonly nameServers: NameServerClient;
   readonly masters: Masters;
   readonly outages: Outages;
@@ -59,7 +58,8 @@ export class Cluster {
     runtime: Runtime,
     config: ProxyConfig,
     sharedLimits: SharedLimits,
-    isOpenByOmission = false,
+    tenants: TenantsPort,
+    isOpenByOmission: boolean,
   ) {
     const { clock, internalErrors, random } = runtime;
     this.#runtime = runtime;
@@ -68,20 +68,22 @@ export class Cluster {
     this.#checksTypes = config.enableTopicMessageTypeCheck;
     this.remoting = this.newRemoting();
     this.perMessage = this.newRemoting();
+    this.tenants = tenants;
+    this.ofUsers = new ByTenant(tenants, () => this.newRemoting());
     this.nameServers = new NameServerClient(
       this.remoting,
       random,
       config.namesrvDomain === '' ? config.namesrvAddr.map(formatAddress) : [],
     );
     const open = isOpenByOmission ? new OpenBrokers(runtime, this.remoting) : undefined;
-    this.masters = new Masters(clock, this.nameServers, open);
+    const onUnreachable = (brokerName: string): void => this.outages.begin(brokerName);
+    this.masters = new Masters(clock, this.nameServers, onUnreachable, open);
     this.outages = new Outages({
       clock,
       internalErrors,
       masters: this.masters,
       remoting: this.newRemoting(),
     });
-    this.masters.onUnreachable = (brokerName) => this.outages.begin(brokerName);
     this.silenceWatch = new SilenceWatch(clock, TOOLS_GROUP);
     const topicMs = config.topicRouteServiceCacheRefreshSeconds * 1000;
     const topicMsOf = ({ absentBrokers }: Topic): number =>

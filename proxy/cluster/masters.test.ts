@@ -21,8 +21,10 @@ test.each(['SERVICE_NOT_AVAILABLE', 'GO_AWAY', 'SLAVE_NOT_AVAILABLE'] as const)(
     simulated(1, async ({ clock }) => {
       const answer = { code: responseCodes[name], fields: {}, body: Buffer.alloc(0) };
       const refusal = new RemoteRefusal('end the transaction', answer as never);
-      const served = await new Masters(clock, changingNameServers()).call('a', (address) =>
-        address === 'master-1:10911' ? Promise.reject(refusal) : Promise.resolve(address),
+      const served = await new Masters(clock, changingNameServers(), () => undefined).call(
+        'a',
+        (address) =>
+          address === 'master-1:10911' ? Promise.reject(refusal) : Promise.resolve(address),
       );
       expect(served).toBe('master-2:10911');
     }),

@@ -52,7 +52,7 @@ const NO_CALLER: Caller = { deadlineMs: Infinity, call: { isOpen: true } };
 
 export class Masters {
   /** Called for each call that the network has failed. */
-  onUnreachable: (brokerName: string) => void = () => undefined;
+  readonly #onUnreachable: (brokerName: string) => void;
   readonly #clock: Clock;
   readonly #addresses: Cache<ReadonlyMap<string, string>>;
   /** The slave that serves reads, for each group without a master. */
@@ -61,7 +61,13 @@ export class Masters {
   /** If set, only these brokers are called. */
   readonly #open: OpenBrokers | undefined;
 
-  constructor(clock: Clock, nameServers: NameServerClient, open?: OpenBrokers) {
+  constructor(
+    clock: Clock,
+    nameServers: NameServerClient,
+    onUnreachable: (brokerName: string) => void,
+    open?: OpenBrokers,
+  ) {
+    this.#onUnreachable = onUnreachable;
     this.#open = open;
     this.#clock = clock;
     this.#addresses = new Cache(clock, REFRESH_MS, async (_, previous) => {
@@ -134,7 +140,7 @@ export class Masters {
     const isSilent = error instanceof NetworkError && error.code === 'TimedOut';
     const untilMs = this.#clock.monotonicMs() + (isSilent ? AVOID_SILENT_MS : AVOID_MS);
     avoided.set(brokerName, Math.max(untilMs, avoided.get(brokerName) ?? untilMs));
-    if (error instanceof NetworkError) this.onUnreachable(brokerName);
+    if (error instanceof NetworkError) this.#onUnreachable(brokerName);
   }
 
   async callOnce<T>(

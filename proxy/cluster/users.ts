@@ -34,10 +34,14 @@ export class Users {
     const { clock } = runtime;
     this.#cluster = cluster;
     this.#random = runtime.random;
-    cluster.findTenant = (name) => this.#cache.findLast(name)?.user?.tenant;
     this.#cache = new Cache(clock, USER_REFRESH_MS, (name, before) => this.#load(name, before));
     this.#configured = new ConfiguredUsers(runtime, config);
     this.#untold = new SampledWarning(runtime, 'A broker does not tell the password of a user');
+  }
+
+  /** The tenant of a user whose calls were checked. It asks no broker. */
+  findTenant(name: string): string | undefined {
+    return this.#cache.findLast(name)?.user?.tenant;
   }
 
   /** Finds a user. A cached user is returned without a promise, so that requests keep their order. */

@@ -58,8 +58,8 @@ export class Sender {
     this.#spans = spans;
     this.#clock = clock;
     this.#cluster = cluster;
-    this.#forSmall = new ByTenant(cluster, () => new SendConnections(clock, cluster));
-    this.#forLarge = new ByTenant(cluster, () => new SendConnections(clock, cluster));
+    this.#forSmall = new ByTenant(cluster.tenants, () => new SendConnections(clock, cluster));
+    this.#forLarge = new ByTenant(cluster.tenants, () => new SendConnections(clock, cluster));
   }
 
   /** A failure is reported in the status of the result. */

@@ -33,11 +33,11 @@ export function exposition(metrics: MetricsRegistry): Exposition {
   return {
     contentType: registry.contentType,
     print: async function* () {
-      if (metrics.otherPages !== undefined) {
+      if (metrics.otherPages.length > 0) {
         const own = await printPage(metrics, () => Promise.resolve());
-        const others = await metrics.otherPages();
+        const others = await Promise.all(metrics.otherPages.map((print) => print()));
         yield Buffer.from(await registry.metrics());
-        for (const text of mergePages([own, ...others])) yield Buffer.from(text);
+        for (const text of mergePages([own, ...others.flat()])) yield Buffer.from(text);
         return;
       }
       const page = new PageBuffer();

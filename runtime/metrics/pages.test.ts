@@ -16,7 +16,7 @@ function registryOf(role: string): MetricsRegistry {
 
 test('the lines of a metric from all roles stand together under one head', async () => {
   const own = registryOf('a');
-  own.otherPages = async () => ['', await printPage(registryOf('b'), () => Promise.resolve())];
+  own.otherPages.push(async () => ['', await printPage(registryOf('b'), () => Promise.resolve())]);
   let text = '';
   for await (const part of exposition(own).print()) text += part.toString();
   expect(text.slice(text.indexOf('# HELP sends_total')).split('\n')).toEqual([

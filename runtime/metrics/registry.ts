@@ -25,8 +25,8 @@ export interface Family {
 export class MetricsRegistry {
   /** Labels of every series: `cluster`, `node_type`, `node_id`, and those of `metricsLabel`. */
   readonly labels: Readonly<Record<string, string>>;
-  /** The pages of other roles in this process, which keep their own labels (`pages.ts`). */
-  otherPages: (() => Promise<readonly string[]>) | undefined;
+  /** Printers of the pages of other roles in this process, which keep their own labels (`pages.ts`). */
+  readonly otherPages: (() => Promise<readonly string[]>)[] = [];
   readonly #families = new Map<string, Family>();
 
   constructor(labels: Readonly<Record<string, string>> = {}) {

@@ -34,14 +34,15 @@ export interface LogFiles {
   readonly files: OpenFiles;
   readonly filesEnd: FilesEnd;
   readonly background: BackgroundDisk;
+  /** Called before a read of the log throws its `DiskError`. */
+  readonly onUnreadable: (offset: number, bytes: number) => void;
 }
 
 export class CommitLog {
   readonly segments: Segments;
   readonly prefetcher: LogPrefetcher;
   readonly buffers: ReadBuffers = new ReadBuffers();
-  /** Called before a read of the log throws its `DiskError`. */
-  onUnreadable: ((offset: number, bytes: number) => void) | undefined;
+  readonly #onUnreadable: LogFiles['onUnreadable'];
   readonly #files: OpenFiles;
   readonly #filesEnd: FilesEnd;
   readonly #tail: LogTail;
@@ -64,11 +65,12 @@ export class CommitLog {
 
   /** `end` is where recovery found the end of the log. */
   constructor(
-    { segments, files, filesEnd, background }: LogFiles,
+    { segments, files, filesEnd, background, onUnreadable }: LogFiles,
     end: number,
     { readLimits, tailBytes }: { readLimits: MemoryLimit; tailBytes: number },
   ) {
     this.segments = segments;
+    this.#onUnreadable = onUnreadable;
     this.#files = files;
     this.#filesEnd = filesEnd;
     this.#blocks = new BlockCache(segments, (offset) => this.prefetcher.offer(offset));
@@ -398,7 +400,7 @@ export class CommitLog {
     try {
       return this.segments.read(into, offset);
     } catch (error) {
-      this.onUnreadable?.(offset, into.length);
+      this.#onUnreadable(offset, into.length);
       throw error;
     }
   }

@@ -72,8 +72,7 @@ export class LogPrefetcher {
   #wasRead = false;
   /** The part being loaded, or -1. Only one load runs at a time, because syncs need threads too. */
   #loading = -1;
-  /** Called when a load has ended, also after an error. */
-  onLoaded: (() => void) | undefined;
+  readonly #loadObservers: (() => void)[] = [];
 
   constructor(source: PrefetcherParts) {
     this.#source = source;
@@ -83,7 +82,12 @@ export class LogPrefetcher {
     return this.#head;
   }
 
-  /** Whether the part is loading, or is about to be loaded. If so, `onLoaded` will be called. */
+  /** Calls `observer` whenever a load has ended, also after an error. */
+  observeLoads(observer: () => void): void {
+    this.#loadObservers.push(observer);
+  }
+
+  /** Whether the part is loading, or is about to be loaded. If so, the end of a load will follow. */
   isPending(part: number): boolean {
     return this.#loading >= 0 && part >= this.#loading && part <= this.#head + PARTS_AHEAD;
   }
@@ -178,7 +182,7 @@ export class LogPrefetcher {
       this.#loading = -1;
       if (bytes === PREFETCH_PART_BYTES && parts === this.#parts) this.#noteLoaded(part);
       this.#loadNext();
-      this.onLoaded?.();
+      for (const notify of this.#loadObservers) notify();
     };
     try {
       const file = segments.fileAt(part.start);

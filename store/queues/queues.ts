@@ -42,6 +42,8 @@ export interface QueuesDeps extends SegmentsDeps {
   readonly extents: Extents;
   /** Removes the files of batch queues, which may be on another disk than the other queues. */
   readonly batchRemover: FileRemover;
+  /** Called with missing entries of a queue, which must be rebuilt from the log. */
+  readonly onDamage: DamageListener;
 }
 
 export class Queues implements Unchecked {
@@ -62,8 +64,6 @@ export class Queues implements Unchecked {
   /** The topic folders that existed at startup. The queues in newer folders are all open already. */
   readonly #oldFolders: Set<string>;
   readonly #unitPage = new UnitPage();
-  /** Called with missing entries of a queue, which must be rebuilt from the log. */
-  onDamage: DamageListener = () => undefined;
   /** Set after a crash. Queues that are opened keep only the entries that point below this offset. */
   trustedEnd: number | undefined = undefined;
   /** Whether the log has been scanned. From then on, each queue must match its extent. */
@@ -150,7 +150,7 @@ export class Queues implements Unchecked {
       const queue = this.topic(name).queue(old.queueId);
       if (end > 0) {
         queue.leaveHole(end);
-        this.onDamage(queue, 0, end);
+        this.#deps.onDamage(queue, 0, end);
       }
       // Point pending messages to the new queue, because the repair reads only the confirmed log.
       this.#table.redirect(old, queue);
@@ -209,7 +209,7 @@ export class Queues implements Unchecked {
     const text = 'A consume queue has missing files: their entries are rebuilt from the log';
     this.#deps.log.warn(text, facts);
     // If only some files are missing, the repair starts when their entries are read.
-    if (state === 'missing') this.onDamage(queue, queue.firstEntry, queue.maxOffset);
+    if (state === 'missing') this.#deps.onDamage(queue, queue.firstEntry, queue.maxOffset);
   }
 
   /** The queues that were looked up since the store was opened. */
@@ -222,7 +222,7 @@ export class Queues implements Unchecked {
     const first = queue.maxOffset;
     this.#deps.extents.note(queue);
     queue.leaveHole(end);
-    this.onDamage(queue, first, end);
+    this.#deps.onDamage(queue, first, end);
   }
 
   /**
@@ -336,7 +336,7 @@ export class Queues implements Unchecked {
 
   /** Ignores damage until recovery has ended, because recovery may still replace the entries. */
   readonly #onDamagedStart: DamageListener = (...damage) => {
-    if (this.isRecovered) this.onDamage(...damage);
+    if (this.isRecovered) this.#deps.onDamage(...damage);
   };
 
   #filesOf(topic: string, queueId: number): QueueFiles {

@@ -12,6 +12,7 @@ function scanOf(clock: Clock) {
     loading: -1,
     isPending: (part: number) => part === prefetcher.loading,
     onLoaded: undefined as (() => void) | undefined,
+    observeLoads: (observer: () => void) => void (prefetcher.onLoaded = observer),
   };
   const scan = new SharedScan(clock, prefetcher);
   const released: number[] = [];

@@ -23,7 +23,7 @@ interface Waiter {
 
 export class SharedScan {
   readonly #clock: Clock;
-  readonly #prefetcher: Pick<LogPrefetcher, 'head' | 'isPending' | 'onLoaded'>;
+  readonly #prefetcher: Pick<LogPrefetcher, 'head' | 'isPending'>;
   #waiters: Waiter[] = [];
   #timer: Timer | undefined;
   #followerMs = Number.NEGATIVE_INFINITY;
@@ -31,10 +31,13 @@ export class SharedScan {
   #heldHead = -1;
   #heldSinceMs = 0;
 
-  constructor(clock: Clock, prefetcher: Pick<LogPrefetcher, 'head' | 'isPending' | 'onLoaded'>) {
+  constructor(
+    clock: Clock,
+    prefetcher: Pick<LogPrefetcher, 'head' | 'isPending' | 'observeLoads'>,
+  ) {
     this.#clock = clock;
     this.#prefetcher = prefetcher;
-    prefetcher.onLoaded = this.#release;
+    prefetcher.observeLoads(this.#release);
   }
 
   /** Returns true if a read of [start, end) should wait; `done` is then called when it may go on. */

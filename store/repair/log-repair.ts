@@ -82,7 +82,6 @@ export class LogRepair {
     this.#suspectEnd = parts.log.writtenEnd;
     this.#reader = new RecordReader(parts.log, parts.coldLog);
     this.#damage = new LogDamage(parts.log.segments);
-    parts.log.onUnreadable = (offset, bytes) => this.check(offset, bytes);
   }
 
   /** Whether a `request` would begin its repair at once. */

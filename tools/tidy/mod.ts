@@ -5,6 +5,7 @@ export { requestLists } from './requests.ts';
 export type { Rule } from './rule.ts';
 export {
   addresses,
+  assignedHooks,
   doors,
   headers,
   names,

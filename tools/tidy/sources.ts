@@ -1,6 +1,6 @@
 /** Rules about source files: their length and number, their headers, doors and words. */
 import { posix } from 'node:path';
-import { componentOf } from '../architecture.ts';
+import { beside, componentOf } from '../architecture.ts';
 import { eachFile, isDoor, isTest, place, type Rule } from './rule.ts';
 
 /** Far above the usual length: a file of this size has almost surely two jobs. */
@@ -104,3 +104,14 @@ export const addresses: Rule = (files) => {
     });
   });
 };
+
+/** These belong to one call or one wait, and end with it. They connect no parts. */
+const OF_ONE_CALL = new Set(['onCancel', 'onRoom']);
+
+/** A hook that is assigned later is missing until then, and a second user replaces the first. */
+export const assignedHooks: Rule = eachFile('.ts', ({ path, text }) => {
+  if (isTest(path) || path.includes('/fixtures/') || beside.includes(componentOf(path))) return [];
+  return [...text.matchAll(/(?<!\bthis)\.((?:on|before|after)[A-Z]\w*) = /g)]
+    .filter(([, name = '']) => !OF_ONE_CALL.has(name))
+    .map(({ index }) => `${place(path, text, index)} assigns a hook: pass it to the constructor`);
+});

@@ -131,7 +131,7 @@ test('the listed brokers start with the container, share the machine and stop wi
     const container = await world.start('brokerConfigPaths=a: b:');
     expect([world.running, container.ready()]).toEqual([['a', 'b'], true]);
     expect(world.brokers.map(({ parts }) => parts)).toEqual([2, 2]);
-    expect(await container.registry.otherPages?.()).toEqual(['page of a', 'page of b']);
+    expect(await container.registry.otherPages[0]?.()).toEqual(['page of a', 'page of b']);
     await container.close();
     expect([world.running, container.ready()]).toEqual([[], false]);
   }));

@@ -128,5 +128,5 @@ function observe(registry: MetricsRegistry, meter: ContainerMeter, members: Memb
       value: Number(member.ready()),
     })),
   );
-  registry.otherPages = () => Promise.all(members.all.map((member) => member.printMetrics()));
+  registry.otherPages.push(() => Promise.all(members.all.map((member) => member.printMetrics())));
 }

@@ -34,6 +34,13 @@ test.each(removals)('a broker without %s sends, restarts and pulls', (_, removed
   }),
 );
 
+test('each request of the table has a handler', () =>
+  simulated(1, async (runtime) => {
+    await using broker = await startBroker(runtime, brokerConfig());
+    const names = Object.keys(brokerRequests);
+    expect(names.filter((name) => !broker.requests.includes(name))).toEqual([]);
+  }));
+
 test('the requests of a feature go with it', () =>
   simulated(1, async (runtime) => {
     await using broker = await startBroker(

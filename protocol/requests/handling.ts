@@ -7,7 +7,8 @@ import type { RequestRow } from './row.ts';
 export interface Handling {
   /**
    * What the request changes. That decides when it is refused, and what its answer waits for.
-   * - `inHandler`: the handler itself makes its change safe, as that of a send does.
+   * - `inHandler`: the handler itself makes its change safe, as that of a send does. Or the change is
+   *   only in memory.
    * - `pops`: what a group has popped or subscribed to. The handler writes it to a journal.
    * - `offsetByFlag`: a pull commits an offset if its flag says so. Nobody waits for that commit.
    * - `offset`: any broker accepts it, so that consumers can continue there if that broker is elected.

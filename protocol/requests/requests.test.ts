@@ -56,15 +56,10 @@ test('every code of the protocol is in a table', () => {
     5002, 5003, 200_050, 200_051, 200_052, 200_053, 200_054, 200_055, 200_056, 200_070, 200_071,
     200_073, 200_074, 200_075, 200_076, 200_077, 200_078, 200_079, 200_151,
   ];
-  const ours = [
-    52_001, 52_002, 52_003, 52_004, 52_005, 52_030, 52_010, 52_011, 52_012, 52_020, 52_021, 52_040,
-    52_050, 52_060, 52_061, 52_062, 52_063, 52_064, 52_065, 52_066, 52_067, 52_080, 52_081, 52_082,
-    52_090, 52_100, 52_101, 52_102, 52_103, 52_104, 52_110, 52_111, 52_112, 52_113, 52_114,
-  ];
   const ofDledger = [51_001, 51_002];
   const known = new Set(tables.flatMap(([, table]) => [...namesByCode(table).keys()]));
-  expect(all.filter((code) => !known.has(code))).toEqual([]);
-  expect(known.size).toBe(all.length + ours.length + ofDledger.length);
+  const notOurs = [...known].filter((code) => code < 52_000 || code >= 53_000);
+  expect(new Set(notOurs)).toEqual(new Set([...all, ...ofDledger]));
 });
 
 test('pulls and waits are not served at the fast port', () => {

@@ -5,7 +5,6 @@
  */
 import { expect, test } from 'vitest';
 import { brokerRequests, nameServerRequests } from '../../../protocol/mod.ts';
-import { brokerRequestStates } from '../../../tools/served-requests.ts';
 import { firstSeed, isAtLeast, isSearch } from '../../levels/level.ts';
 import { isNewerRequest, RELEASES, type Release } from '../releases.ts';
 import { compareSequences } from './compare.ts';
@@ -17,33 +16,9 @@ import { PeerCrash, type RunningSides, startSides } from './sides.ts';
 import type { Server } from './steps.ts';
 
 /** RocketMQ does not know these requests. */
-const OURS: readonly string[] = [
-  'CONTROLLER_GET_SYNC_STATE_DATA',
-  'COPY_COMPACTED',
-  'COPY_USERS',
-  'COPY_TENANT_USE',
-  'GET_TENANT_USE',
-  'GET_OWN_LIMITS',
-  'EXCHANGE_SITE_REPORTS',
-  'OPEN_LOG_STREAM',
-  'GET_SITE_STATUS',
-  'SWITCH_SITE',
-  'PROMOTE_SITE',
-  'LIST_LOST_TAILS',
-  'LIST_LOST_MESSAGES',
-  'RESEND_LOST_MESSAGES',
-  'STORE_LOST_MESSAGES',
-  'DISCARD_LOST_TAIL',
-  'COPY_LOG_RECORD',
-  'GET_BROKER_SUMMARY',
-  'GET_LIGHT_BACKLOG',
-  'GET_POP_STATE',
-  'GET_CANARY_STATE',
-  'FIND_SUBSCRIPTIONGROUP',
-  'HAND_OVER',
-  'PREPARE_REPLICA',
-  'TAKE_SLAVE_PROGRESS',
-];
+function isOurs(name: string, code: number): boolean {
+  return (code >= 52_000 && code < 53_000) || name === 'CONTROLLER_GET_SYNC_STATE_DATA';
+}
 
 const seed = Number(process.env['GANTRY_COMPARE_SEED'] ?? firstSeed);
 const chosen = process.env['GANTRY_COMPARE_PEER'] || undefined;
@@ -100,7 +75,7 @@ async function expectExamples(sides: RunningSides, server: Server): Promise<void
 /** Begins with the servers of `first`, and starts new ones after a crash. */
 async function compareServer(first: RunningSides, server: Server) {
   const { release } = first;
-  const sequences = sequencesOf(server, release, await servedBy(server, release));
+  const sequences = sequencesOf(server, release, servedBy(server, release));
   const wanted = answers * (server === 'broker' ? BROKER_SHARE : 1 - BROKER_SHARE);
   const sum = { compared: 0, crashes: 0, unknown: [] as string[] };
   const shown = new Set<string>();
@@ -126,16 +101,14 @@ async function compareServer(first: RunningSides, server: Server) {
   return sum;
 }
 
-async function servedBy(server: Server, release: Release): Promise<string[]> {
+function servedBy(server: Server, release: Release): string[] {
   if (server === 'nameserver') return Object.keys(nameServerRequests);
-  const stateOf = await brokerRequestStates();
   return (
     Object.entries(brokerRequests)
       .filter(([, { code }]) => release === '5.5.1' || !isNewerRequest(code))
+      .filter(([name, { code }]) => !isOurs(name, code))
       .map(([name]) => name)
       // The Java broker here has no store for users.
-      .filter(
-        (name) => !name.startsWith('AUTH_') && !OURS.includes(name) && stateOf(name) === 'yes',
-      )
+      .filter((name) => !name.startsWith('AUTH_'))
   );
 }

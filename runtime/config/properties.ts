@@ -20,14 +20,17 @@ export interface Parsed {
 }
 
 const LINE_END = /\r\n|\r|\n/;
-/** Matches any escape. Its group is set for a `\u` without its digits. */
-const ESCAPE = /\\(?:(u)(?![\da-fA-F]{4})|[^])/g;
+/** Matches any escape. Its group is set for a `\u` without its digits, which may go on in the next line. */
+const ESCAPE = /\\(?:(u)(?!(?:(?:\\\n[ \t\f]*)*[\da-fA-F]){4})|[^])/g;
 const MALFORMED = '\\u is not followed by four hexadecimal digits';
 
 export function parseProperties(text: string): Parsed {
   // The library throws at a malformed escape and names no line, so it gets the text without them.
   const lines = text.split(LINE_END);
-  const mended = lines.map((line) => line.replace(ESCAPE, (whole, u?: string) => u ?? whole));
+  const mended = lines
+    .join('\n')
+    .replace(ESCAPE, (whole, u?: string) => u ?? whole)
+    .split('\n');
   const entries = new Properties(mended.join('\n'))
     .getProperties()
     // A line with only a backslash is no entry.

@@ -167,7 +167,7 @@ export function openKernel(
   const journal: MetadataJournal = new MetadataJournal({ ...grouped, ...storing, logTables });
   const nameServers = new NameServerList(runtime, config);
   const otherBrokers = new OtherBrokers(runtime, nameServers);
-  const elsewhere = new GroupsElsewhere({ config, nameServers, otherBrokers });
+  const elsewhere = new GroupsElsewhere(config, nameServers, otherBrokers);
   const clients = createClients(grouped, elsewhere);
   const findArchive: FindArchive = () => features.answer('archive');
   const registration: Registration = new Registration({
@@ -299,7 +299,7 @@ function createClients(parts: Grouped, elsewhere: GroupsElsewhere): Clients {
   };
   const pullers = new Pullers({ clock, consumers, offsets, onMissed });
   const cutoffMs = (): number => store.retention.cutoffMs;
-  const distant = new DistantReaders({ clock, elsewhere, cutoffMs });
+  const distant = new DistantReaders(clock, elsewhere, cutoffMs);
   const findOwners = () => parts.findLimits().owners;
   const heldMemory = new HeldMemory(bufferBytesMaxOf(runtime.disk), noteRefusal, findOwners);
   return {

@@ -72,7 +72,7 @@ export class Turn {
     this.#hooks = hooks;
     this.#end = () => this.#finish();
     const { hasBacklog = () => false } = hooks;
-    this.backlog = new Backlog({ clock, hasBacklog, schedule: () => this.schedule() });
+    this.backlog = new Backlog(clock, hasBacklog, () => this.schedule());
   }
 
   /** Notes that `outbox` has output. The caller must call it only once for each outbox and turn. */

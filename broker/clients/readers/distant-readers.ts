@@ -12,13 +12,6 @@ const RETRY_MS = 5000;
 const DENIED_MS_MIN = 150_000;
 const TOPICS_AT_ONCE = 256;
 
-export interface DistantReadersParts {
-  readonly clock: Clock;
-  readonly elsewhere: Pick<GroupsElsewhere, 'ask' | 'mayExist'>;
-  /** Messages that were stored up to this time have expired. */
-  readonly cutoffMs: () => number;
-}
-
 interface Known {
   /** By broker group. */
   readonly answers: Map<string, { readonly groups: Set<string>; readonly atMs: number }>;
@@ -31,25 +24,35 @@ interface Known {
 }
 
 export class DistantReaders {
-  readonly #parts: DistantReadersParts;
+  readonly #clock: Clock;
+  readonly #elsewhere: Pick<GroupsElsewhere, 'ask' | 'mayExist'>;
+  /** Messages that were stored up to this time have expired. */
+  readonly #cutoffMs: () => number;
   readonly #known = new Map<string, Known>();
 
-  constructor(parts: DistantReadersParts) {
-    this.#parts = parts;
+  constructor(
+    clock: Clock,
+    elsewhere: Pick<GroupsElsewhere, 'ask' | 'mayExist'>,
+    cutoffMs: () => number,
+  ) {
+    this.#clock = clock;
+    this.#elsewhere = elsewhere;
+    this.#cutoffMs = cutoffMs;
   }
 
   get mayExist(): boolean {
-    return this.#parts.elsewhere.mayExist;
+    return this.#elsewhere.mayExist;
   }
 
   /** Asks about those of the topics whose answers are not fresh. */
   async refresh(topics: readonly string[]): Promise<void> {
-    const { clock, elsewhere } = this.#parts;
-    if (!elsewhere.mayExist) return;
-    const nowMs = clock.monotonicMs();
+    if (!this.#elsewhere.mayExist) return;
+    const nowMs = this.#clock.monotonicMs();
     const due = topics.filter((topic) => (this.#known.get(topic)?.dueMs ?? 0) <= nowMs);
     for (const some of inParts(due, TOPICS_AT_ONCE)) {
-      await Promise.all(some.map(async (topic) => this.#note(topic, await elsewhere.ask(topic))));
+      await Promise.all(
+        some.map(async (topic) => this.#note(topic, await this.#elsewhere.ask(topic))),
+      );
     }
   }
 
@@ -75,8 +78,7 @@ export class DistantReaders {
 
   /** Only an answer ends a doubt: without a route, the former doubt stands. */
   #note(topic: string, { answers, route, silent }: Elsewhere): void {
-    const { clock, cutoffMs } = this.#parts;
-    const nowMs = clock.monotonicMs();
+    const nowMs = this.#clock.monotonicMs();
     const known: Known = this.#known.get(topic) ?? {
       answers: new Map(),
       silent: 'the name server',
@@ -84,9 +86,11 @@ export class DistantReaders {
       deniedMs: undefined,
     };
     this.#known.set(topic, known);
-    for (const [name, { atMs }] of known.answers) if (atMs < cutoffMs()) known.answers.delete(name);
+    for (const [name, { atMs }] of known.answers) {
+      if (atMs < this.#cutoffMs()) known.answers.delete(name);
+    }
     for (const [name, { groupList }] of answers) {
-      known.answers.set(name, { groups: new Set(groupList), atMs: clock.wallMs() });
+      known.answers.set(name, { groups: new Set(groupList), atMs: this.#clock.wallMs() });
     }
     known.deniedMs = route === 'denied' ? (known.deniedMs ?? nowMs) : undefined;
     const isInNoRoute = nowMs - (known.deniedMs ?? nowMs) >= DENIED_MS_MIN;

@@ -8,12 +8,6 @@ import { NetworkError } from '../../../runtime/mod.ts';
 import type { NameServerList } from '../peers/name-server-list.ts';
 import type { OtherBrokers } from '../peers/other-brokers.ts';
 
-export interface GroupsElsewhereParts {
-  readonly config: { readonly brokerName: string };
-  readonly nameServers: Pick<NameServerList, 'isConfigured'>;
-  readonly otherBrokers: Pick<OtherBrokers, 'ask' | 'askRoute'>;
-}
-
 export interface Elsewhere {
   /** What the name servers have said. Only with `found` are the topic's broker groups known. */
   readonly route: 'found' | 'denied' | 'unanswered';
@@ -24,17 +18,25 @@ export interface Elsewhere {
 }
 
 export class GroupsElsewhere {
-  readonly #parts: GroupsElsewhereParts;
+  readonly #config: { readonly brokerName: string };
+  readonly #nameServers: Pick<NameServerList, 'isConfigured'>;
+  readonly #otherBrokers: Pick<OtherBrokers, 'ask' | 'askRoute'>;
   /** By topic, so there is at most one entry for each topic. */
   readonly #asking = new Map<string, Promise<Elsewhere>>();
 
-  constructor(parts: GroupsElsewhereParts) {
-    this.#parts = parts;
+  constructor(
+    config: { readonly brokerName: string },
+    nameServers: Pick<NameServerList, 'isConfigured'>,
+    otherBrokers: Pick<OtherBrokers, 'ask' | 'askRoute'>,
+  ) {
+    this.#config = config;
+    this.#nameServers = nameServers;
+    this.#otherBrokers = otherBrokers;
   }
 
   /** False for a broker without name servers, which is alone. */
   get mayExist(): boolean {
-    return this.#parts.nameServers.isConfigured;
+    return this.#nameServers.isConfigured;
   }
 
   ask(topic: string): Promise<Elsewhere> {
@@ -46,8 +48,7 @@ export class GroupsElsewhere {
   }
 
   async #askAll(topic: string): Promise<Elsewhere> {
-    const { config, otherBrokers } = this.#parts;
-    const route = await otherBrokers.askRoute(topic);
+    const route = await this.#otherBrokers.askRoute(topic);
     const answers = new Map<string, GroupList>();
     const silent: string[] = [];
     if (typeof route === 'string') return { route, answers, silent };
@@ -56,14 +57,14 @@ export class GroupsElsewhere {
       const row = brokerRequests.QUERY_TOPIC_CONSUME_BY_WHO;
       const header = { topic, withAges: true };
       try {
-        const { body } = await otherBrokers.ask({ brokerName, topic }, row, { header });
+        const { body } = await this.#otherBrokers.ask({ brokerName, topic }, row, { header });
         answers.set(brokerName, groupList.decode(body));
       } catch (error) {
         if (!(error instanceof NetworkError || error instanceof Failure)) throw error;
         silent.push(brokerName);
       }
     };
-    await Promise.all(names.filter((name) => name !== config.brokerName).map(askOne));
+    await Promise.all(names.filter((name) => name !== this.#config.brokerName).map(askOne));
     return { route: 'found', answers, silent };
   }
 }

@@ -10,27 +10,25 @@ const FREE_BYTES_MAX = 4096;
 /** Interval for checking the backlog. A backlog can end while the server has no input to handle. */
 const CHECK_MS = 50;
 
-export interface BacklogParts {
-  readonly clock: Pick<Clock, 'after'>;
-  readonly hasBacklog: () => boolean;
-  /** Schedules a turn that calls `takeNext`. */
-  readonly schedule: () => void;
-}
-
 export class Backlog<Input> {
-  readonly #parts: BacklogParts;
+  readonly #clock: Pick<Clock, 'after'>;
+  readonly #hasBacklog: () => boolean;
+  /** Schedules a turn that calls `takeNext`. */
+  readonly #schedule: () => void;
   /** One lane for each request size, in powers of two. */
   readonly #lanes = new Lanes<number, Input>();
   readonly #held = new Set<Input>();
   #isCheckPlanned = false;
 
-  constructor(parts: BacklogParts) {
-    this.#parts = parts;
+  constructor(clock: Pick<Clock, 'after'>, hasBacklog: () => boolean, schedule: () => void) {
+    this.#clock = clock;
+    this.#hasBacklog = hasBacklog;
+    this.#schedule = schedule;
   }
 
   /** Whether larger requests must wait. New requests do not overtake waiting ones. */
   get isHolding(): boolean {
-    return this.#held.size > 0 || this.#parts.hasBacklog();
+    return this.#held.size > 0 || this.#hasBacklog();
   }
 
   has(input: Input): boolean {
@@ -46,7 +44,7 @@ export class Backlog<Input> {
   }
 
   takeNext(): Input | undefined {
-    if (this.#held.size === 0 || this.#parts.hasBacklog()) return undefined;
+    if (this.#held.size === 0 || this.#hasBacklog()) return undefined;
     const input = this.#lanes.take(this.#lanes.next);
     this.#held.delete(input);
     return input;
@@ -55,16 +53,15 @@ export class Backlog<Input> {
   /** Arranges a later turn for the held inputs. Call this at the end of each turn. */
   planTurn(): void {
     if (this.#held.size === 0) return;
-    const { clock, hasBacklog, schedule } = this.#parts;
-    if (!hasBacklog()) {
-      schedule();
+    if (!this.#hasBacklog()) {
+      this.#schedule();
       return;
     }
     if (this.#isCheckPlanned) return;
     this.#isCheckPlanned = true;
-    clock.after(CHECK_MS, () => {
+    this.#clock.after(CHECK_MS, () => {
       this.#isCheckPlanned = false;
-      schedule();
+      this.#schedule();
     });
   }
 }

@@ -107,7 +107,7 @@ export function mayConfirm(group: BrokerGroup): boolean {
   return group.masterId !== undefined && !hasEligible(group);
 }
 
-/** Whether the broker warns that it may lag. See `broker/replication/controllers/lag-warning.ts`. */
+/** Whether the broker warns that it may lag. See `broker/replication/controllers/controller-registration.ts`. */
 const warnsOfLag = ({ ownLogState }: Heartbeat): boolean => ownLogState !== undefined;
 
 const asLagging = (broker: Heartbeat): Heartbeat => ({ ...broker, logState: 'mayLackTail' });

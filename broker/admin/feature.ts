@@ -17,11 +17,10 @@ import { relayHandlers } from './relay-handlers.ts';
 import { resetHandlers } from './reset-handlers.ts';
 import { rocksDbHandlers } from './rocksdb-handlers.ts';
 import { runtimeInfo } from './runtime-info.ts';
-import { Statistics } from './statistics.ts';
+import { Statistics, totals } from './statistics.ts';
 import { statsHandlers } from './stats-handlers.ts';
 import { summaryHandlers } from './summary-handlers.ts';
 import { topicHandlers } from './topic-handlers.ts';
-import { totals } from './totals.ts';
 
 export function openAdmin(kernel: Kernel): Feature {
   const { clock, features, options, role, server, store, topics } = kernel;

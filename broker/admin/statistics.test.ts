@@ -5,8 +5,7 @@ import { TimerCounts } from '../send/timers/timer-counts.ts';
 import type { StoredTopics } from '../tables/topics/topic.ts';
 import { newTopic } from '../tables/topics/topic-config.ts';
 import { Topics } from '../tables/topics/topics.ts';
-import { type Span, Statistics } from './statistics.ts';
-import { type Counted, totals } from './totals.ts';
+import { type Counted, type Span, Statistics, totals } from './statistics.ts';
 
 /** For each span: the rounds between its samples, and how many such distances it covers. */
 const spans: readonly (readonly [Span, every: number, back: number])[] = [

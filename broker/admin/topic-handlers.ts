@@ -28,8 +28,8 @@ import {
   cleanupOf,
   parseAttributes,
 } from '../tables/topics/attributes.ts';
+import { ownTopics, predefinedTopics } from '../tables/topics/automatic-topics.ts';
 import { requireNoLightName } from '../tables/topics/light-name.ts';
-import { ownTopics, predefinedTopics } from '../tables/topics/predefined.ts';
 import type { QueueMappings } from '../tables/topics/queue-mappings.ts';
 import type { Topic } from '../tables/topics/topic.ts';
 import type { Topics, WantedTopic } from '../tables/topics/topics.ts';

@@ -32,7 +32,7 @@ import type { Topics } from '../tables/topics/topics.ts';
 import { connectionsOfClient } from './client-paths.ts';
 import type { ConsumerVersions } from './consumer-versions.ts';
 import type { Consumers, Member } from './consumers.ts';
-import { requireExpression } from './filters/required-expression.ts';
+import { requireExpression } from './filters/record-filter.ts';
 import { joiningOf, requireFewTags } from './heartbeat.ts';
 import type { MemberMemory } from './member-memory.ts';
 import type { Producers } from './producers.ts';

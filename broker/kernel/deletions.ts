@@ -8,7 +8,7 @@ import type { Waiting } from '../clients/readers/waiting.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { BrokerMeter } from '../metrics.ts';
 import type { MetadataJournal } from '../storing/journal/journal.ts';
-import { forgetSizes } from '../storing/message-sizes.ts';
+import { forgetSizes } from '../storing/send-counts.ts';
 import type { Topic } from '../tables/topics/topic.ts';
 import type { Features } from './hooks.ts';
 import type { KernelTables } from './tables.ts';

@@ -7,7 +7,7 @@ import { assert, type Facts } from '../../runtime/mod.ts';
 import type { LogLoss } from '../clients/lost-offsets/loss-watch.ts';
 import type { Admission } from '../storing/admission.ts';
 import type { SendTimeout } from '../storing/intake.ts';
-import { restoreTopics } from '../tables/topics/restore-topics.ts';
+import { restoreTopics } from '../tables/topics/automatic-topics.ts';
 import type { Topics } from '../tables/topics/topics.ts';
 import type { Effect, Event } from './core-events.ts';
 import type { Elections } from './elections.ts';

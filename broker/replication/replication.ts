@@ -11,7 +11,6 @@ import type { Elections, GroupHandlers, OpenPort } from './elections.ts';
 import { askForFacts, LISTED_ID, NEEDS_SNAPSHOT } from './other-members.ts';
 import { repairCompacted } from './repair/compacted-repair.ts';
 import { recordSource } from './repair/record-source.ts';
-import { observeReplication } from './replication-gauges.ts';
 import { type CopyParts, copyHandlers, roleHandlers } from './replication-handlers.ts';
 
 /** For tests and the simulator, which also runs earlier releases and so needs their names. */
@@ -282,4 +281,22 @@ export class Replication {
       },
     };
   }
+}
+
+/** The gauges of a broker's role and replicas. Only a master knows its replicas. */
+function observeReplication(metrics: BrokerMeter, replica: Replica): void {
+  const { config, core, elections, role } = replica;
+  const show = (value: number | false = false) =>
+    value === false ? [] : [{ labels: { broker_group: config.brokerName }, value }];
+  metrics.gantry_broker_master.observe(() => show(Number(role.isMaster)));
+  metrics.gantry_replication_lag_bytes.observe(() => {
+    // Skip connections that have not reported a log end: they may not be replicas at all.
+    const replicas = replica.driver.replicas.senders.filter(({ replicaEnd }) => replicaEnd >= 0);
+    return show(role.isMaster && Math.max(0, ...replicas.map(({ behindBytes }) => behindBytes)));
+  });
+  metrics.gantry_dledger_term.observe(() => show(elections.term));
+  const ofLeader = (value: number) =>
+    show((core.isStandingBy || (role.isMaster && core.isElected)) && value);
+  metrics.gantry_replicas_in_sync.observe(() => ofLeader(core.countInSync(elections.quorum)));
+  metrics.gantry_replicas_in_sync_min.observe(() => ofLeader(elections.quorum.inSyncMin));
 }

@@ -4,10 +4,12 @@
  * Other messages go to their queue, or to the queue that their priority selects.
  */
 import {
+  DELAY_PROPERTIES,
   encodeHandle,
   Failure,
   PROPERTY,
   type PropertyList,
+  priorityOf,
   SYS_FLAG,
   TIME_PROPERTIES,
 } from '../../protocol/mod.ts';
@@ -17,7 +19,6 @@ import type { Topic } from '../tables/topics/topic.ts';
 import type { Topics } from '../tables/topics/topics.ts';
 import type { DelayTopic } from './delays/delay-topic.ts';
 import { type RoutingParts, routeToLightQueues } from './light-routing.ts';
-import { routeByPriority } from './priority.ts';
 import { requireNoBatch, STRIPPED } from './reserved-properties.ts';
 import type { TimedDestination, TimerTopic } from './timers/timer-topic.ts';
 import { isHalf, routeHalf } from './transactions/half-topic.ts';
@@ -82,4 +83,28 @@ function requireOrdinary(sysFlag: number): void {
     'IllegalMessage',
     `Cannot store the message: its flag is that of a transaction, and its property ${PROPERTY.TRANSACTION} is not "true"`,
   );
+}
+
+/** A message has only one type. These properties take precedence over a priority. */
+const OTHER_TYPES = [...DELAY_PROPERTIES, PROPERTY.SHARDING_KEY];
+
+/**
+ * A message's priority is the number of its queue, whatever the type of its topic. If the number is too
+ * high, the message goes to the last queue. `broker/consume/pop/selection.ts` reads the queues by
+ * priority.
+ *
+ * Chooses the queue by priority. If the message also has another type, removes the priority instead.
+ */
+function routeByPriority(target: Target, properties: PropertyList): Target {
+  const priority = priorityOf(properties);
+  if (priority === undefined) return target;
+  const isTransactional = properties.get(PROPERTY.TRANSACTION)?.toLowerCase() === 'true';
+  if (isTransactional || OTHER_TYPES.some((name) => properties.has(name))) {
+    properties.delete(PROPERTY.PRIORITY);
+    return target;
+  }
+  const { topic } = target;
+  // The queues of a static topic are spread over brokers, so the client chooses the queue.
+  if (topic.mapping !== undefined) return target;
+  return { topic, queueId: Math.min(priority, Math.max(0, topic.config.writeQueueNums - 1)) };
 }

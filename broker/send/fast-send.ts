@@ -32,14 +32,17 @@ import type { Intake } from '../storing/intake.ts';
 import type { SendAnswer } from '../storing/send-answer.ts';
 import type { Destination } from '../storing/waiting.ts';
 import type { Topic } from '../tables/topics/topic.ts';
-import type { AddedProperties } from './added-properties.ts';
-import type { BornHosts } from './born-hosts.ts';
+import {
+  type AddedProperties,
+  type BornHosts,
+  UNIQUE_KEY_BYTES,
+  type UniqueKeys,
+} from './additions.ts';
 import { type DestinationParts, destinationOf, recallHandleOf } from './destination.ts';
 import type { Duplicates } from './idempotence/duplicates.ts';
 import { featureProperties } from './reserved-properties.ts';
 import type { TimedDestination } from './timers/timer-topic.ts';
 import { isHalf } from './transactions/half-topic.ts';
-import { UNIQUE_KEY_BYTES, type UniqueKeys } from './unique-keys.ts';
 
 const letter = (name: string): number => name.charCodeAt(0);
 const PRODUCER_GROUP = letter('a');

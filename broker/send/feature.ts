@@ -4,8 +4,7 @@ import { formatAddress } from '../../runtime/mod.ts';
 import type { Feature } from '../kernel/hooks.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { openQuotas } from '../security/quotas/feature.ts';
-import { AddedProperties } from './added-properties.ts';
-import { BornHosts } from './born-hosts.ts';
+import { AddedProperties, BornHosts, UniqueKeys } from './additions.ts';
 import { openDelays } from './delays/feature.ts';
 import { fastBatch } from './fast-batch.ts';
 import { fastSend } from './fast-send.ts';
@@ -16,7 +15,6 @@ import { sendBackHandlers } from './retries/send-back.ts';
 import { sendHandlers } from './send.ts';
 import { openTimers } from './timers/feature.ts';
 import { openTransactions } from './transactions/feature.ts';
-import { UniqueKeys } from './unique-keys.ts';
 
 export function openSend(kernel: Kernel): Feature {
   const { config, features, host, store } = kernel;

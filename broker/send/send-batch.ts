@@ -1,10 +1,11 @@
 /**
  * A batch: several messages for one queue in one request. Each is stored as a separate record, with its
  * own properties followed directly by the batch's properties. A topic for batches stores the batch as a
- * whole (`send-whole-batch.ts`).
+ * whole (`sendWholeBatch`).
  */
 import {
   BatchCursor,
+  type BatchItem,
   decodeBatch,
   encodeBatch,
   Failure,
@@ -17,9 +18,11 @@ import {
   type Properties,
   parseProperties,
   SENT_PROPERTIES_BYTES_MAX,
+  WHOLE_BATCH,
 } from '../../protocol/mod.ts';
 import {
   type AppendStatus,
+  BATCH_MESSAGES_MAX,
   type LogOffset,
   queueOffset,
   STAGED_BYTES_MAX,
@@ -31,7 +34,6 @@ import type { Topic } from '../tables/topics/topic.ts';
 import type { SendParts } from './fast-send.ts';
 import { answerDuplicate } from './idempotence/duplicate-answer.ts';
 import { asksForLightQueues } from './light-routing.ts';
-import { requireKey } from './required-key.ts';
 import {
   featureProperties,
   requireNoBatch,
@@ -47,8 +49,7 @@ import {
   takeUniqueKey,
 } from './send-request.ts';
 import { reportedOffset, type SendTarget } from './send-target.ts';
-import { sendWholeBatch } from './send-whole-batch.ts';
-import { requirePropertyRoom } from './sent-properties.ts';
+import { requireKey, requirePropertyRoom } from './sent-properties.ts';
 import { timeRequest } from './timers/timed-message.ts';
 
 const VALUE_END = 2;
@@ -262,4 +263,60 @@ function withoutHandles(request: SignedSend, bytesMax: number): SignedSend {
 function closed(properties: Buffer): Buffer {
   if (properties.length === 0 || properties.at(-1) === VALUE_END) return properties;
   return Buffer.concat([properties, Buffer.from([VALUE_END])]);
+}
+
+interface WholeBatch {
+  readonly items: readonly BatchItem[];
+  readonly properties: Buffer;
+  readonly key: string;
+}
+
+/**
+ * A batch for a topic with `queue.type=BatchCQ`: stored as one record, with the properties of the
+ * batch. Consumers take it apart. All of its messages have queue offsets of their own.
+ */
+function sendWholeBatch(
+  parts: SlowSendParts,
+  request: SignedSend,
+  target: SendTarget,
+  { items, properties, key }: WholeBatch,
+): void {
+  const { answer, intake } = parts;
+  const { body, command, connection, header } = request;
+  if (items.length > BATCH_MESSAGES_MAX) {
+    throw new Failure(
+      'IllegalMessage',
+      `Cannot store the batch: it has ${items.length} messages, limit is ${BATCH_MESSAGES_MAX}`,
+    );
+  }
+  const { topic, queueId, reportedQueueId } = target;
+  const shared = parseProperties(properties);
+  const messages = [{ flag: header.flag, body, properties: shared }];
+  const more = { batchUniqId: key };
+  const stored = parts.duplicates.find({ topic, storedIn: topic, messages });
+  if (stored !== undefined) {
+    const duplicate = { command, connection, topic, properties: shared, isBatch: true, more };
+    answerDuplicate(parts, duplicate, stored);
+    return;
+  }
+  fillRequest(parts, request, { topic, queueId, properties });
+  const { input, output } = intake;
+  input.sysFlag |= WHOLE_BATCH;
+  input.messages = items.length;
+  try {
+    requireSent(intake.append(topic), parts);
+  } finally {
+    // Reset the field, because the next message may take the fast path, which does not set it.
+    input.messages = 0;
+  }
+  intake.countBatch(topic, items.length);
+  takeUniqueKey(parts);
+  if (isOneway(command)) return;
+  const logOffsets = [output.logOffset];
+  const firstOffset = reportedOffset(target, output.queueOffset);
+  const fields = {
+    ...answer.batchFields({ logOffsets, queueId: reportedQueueId, firstOffset, key }),
+    ...more,
+  };
+  intake.acknowledge(connection, command.opaque, command.serialization === 'ROCKETMQ', { fields });
 }

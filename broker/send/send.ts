@@ -28,13 +28,12 @@ import { sentBytes } from '../security/quotas/rate-quotas.ts';
 import { FAQ, requireSent } from '../storing/append-failures.ts';
 import { requirePrimarySite } from '../storing/role.ts';
 import type { Destination, Target } from '../storing/waiting.ts';
-import { createForGroup, createForSend } from '../tables/topics/auto-create.ts';
+import { createForGroup, createForSend } from '../tables/topics/automatic-topics.ts';
 import { requireNoLightName } from '../tables/topics/light-name.ts';
 import type { Topic } from '../tables/topics/topic.ts';
 import { destinationOf, recallHandleOf } from './destination.ts';
 import { answerDuplicate } from './idempotence/duplicate-answer.ts';
-import { requireNoForeignRepeat } from './idempotence/foreign-repeats.ts';
-import { requireKey } from './required-key.ts';
+import { requireNoForeignRepeat } from './idempotence/duplicates.ts';
 import { requireNoBatch, STRIPPED } from './reserved-properties.ts';
 import {
   countDeadLetter,
@@ -52,7 +51,7 @@ import {
   takeUniqueKey,
 } from './send-request.ts';
 import { logicalTarget, reportedOffset, type SendTarget } from './send-target.ts';
-import { fitHandedBack, requirePropertyRoom } from './sent-properties.ts';
+import { fitHandedBack, requireKey, requirePropertyRoom } from './sent-properties.ts';
 import type { TimedDestination } from './timers/timer-topic.ts';
 import { isHalf } from './transactions/half-topic.ts';
 

@@ -1,13 +1,18 @@
-/** The limit on the properties of a send, which leaves room for every later stage of the message. */
+/**
+ * Checks the properties of a send: their size must leave room for every later stage of the message,
+ * and a compacted topic needs a key.
+ */
 import {
   Failure,
   fitProperties,
   isDerivedTopic,
   PROPERTIES_BYTES_MAX,
+  PROPERTY,
   SENT_PROPERTIES_BYTES_MAX,
   sentBytesOf,
 } from '../../protocol/mod.ts';
 import type { Append } from '../../store/mod.ts';
+import type { Topic } from '../tables/topics/topic.ts';
 
 /** Room for a unique key, if the store must add one. */
 const KEY_BYTES = 64;
@@ -32,4 +37,19 @@ export function fitHandedBack(topic: string, input: Append): void {
   if (input.propertiesEnd + freeBytes <= PROPERTIES_BYTES_MAX || !isDerivedTopic(topic)) return;
   input.properties = fitProperties(input.properties, freeBytes);
   input.propertiesEnd = input.properties.length;
+}
+
+/**
+ * Refuses messages without a key in a compacted topic, which keeps the newest message of each key.
+ * Call this only for a compacted topic. The remark begins with RocketMQ's text.
+ */
+export function requireKey(
+  topic: Topic,
+  properties: { get(name: string): string | undefined },
+): void {
+  if ((properties.get(PROPERTY.KEYS) ?? '').trim() !== '') return;
+  throw new Failure(
+    'IllegalMessage',
+    `Required message key is missing: topic ${topic.name} has cleanup.policy=COMPACTION`,
+  );
 }

@@ -4,11 +4,11 @@ import { type Command, decodeCommand, encodeCommand } from '../../protocol/mod.t
 import {
   Acknowledgements,
   type Answered,
+  SendTimes,
   type Stored,
   type StoreResult,
 } from './acknowledgements.ts';
 import { KEY_BYTES_MAX, SendAnswer } from './send-answer.ts';
-import { SendTimes } from './send-times.ts';
 
 const parts = {
   clock: { monotonicMs: () => 0 },
@@ -230,4 +230,24 @@ test('answers from prepared pieces have the same bytes as those of the general e
       );
     }),
   );
+});
+
+const counted = (counts: Uint32Array): readonly (readonly [ms: number, messages: number])[] =>
+  [...counts.entries()].filter(([, messages]) => messages > 0);
+
+test('messages count with their time in the last full minute only', () => {
+  const times = new SendTimes();
+  times.add(3, 1000, 1000.4);
+  times.add(2, 1000, 1012.9);
+  times.add(1, 1000, 50_000);
+  expect(counted(times.lastMinute(50_000))).toEqual([]);
+  expect(counted(times.lastMinute(62_000))).toEqual([
+    [0, 3],
+    [12, 2],
+    [10_000, 1],
+  ]);
+  times.add(4, 62_000, 62_005);
+  expect(counted(times.lastMinute(130_000))).toEqual([[5, 4]]);
+  expect(counted(times.lastMinute(300_000))).toEqual([]);
+  expect(times.slowestMs).toBe(49_000);
 });

@@ -7,7 +7,6 @@
  * The fate in a timeout or refusal is always unknown: a replica or a half-written file may have the record.
  * The ring buffer does not grow: when it is full, a send is refused as busy before anything is stored.
  */
-
 import type { ServerConnection } from '../../network/remoting/mod.ts';
 import {
   ANSWER_FLAG,
@@ -25,7 +24,6 @@ import {
 } from '../../protocol/mod.ts';
 import { assert, type Clock } from '../../runtime/mod.ts';
 import { KEY_BYTES_MAX, type SendAnswer, type Sent } from './send-answer.ts';
-import type { SendTimes } from './send-times.ts';
 
 const { NotConfirmed } = failures;
 const IN_DOUBT = { [FATE_FIELD]: NotConfirmed.fate };
@@ -312,3 +310,44 @@ const results: ReadonlyMap<number, StoreResult> = new Map([
   [responseCodes.SUCCESS, 'stored'],
   [NotConfirmed.remoting, 'lost'],
 ]);
+
+const MINUTE_MS = 60_000;
+const TIME_MS_MAX = 10_000;
+
+/**
+ * Measures how long senders wait for their answers, in milliseconds from the turn in which the message
+ * arrived. Admin tools see the last full minute, as in RocketMQ.
+ *
+ * Memory: two tables of 40 KB. All messages that came in one turn are added at once.
+ */
+export class SendTimes {
+  /** The longest wait since the broker started. */
+  slowestMs = 0;
+  /** Number of messages for each wait time in milliseconds. */
+  #current = new Uint32Array(TIME_MS_MAX + 1);
+  #last = new Uint32Array(TIME_MS_MAX + 1);
+  #endMs = 0;
+
+  add(messages: number, sinceMs: number, nowMs: number): void {
+    if (nowMs >= this.#endMs) this.#turnOver(nowMs);
+    const durationMs = nowMs - sinceMs;
+    if (durationMs > this.slowestMs) this.slowestMs = durationMs;
+    const slot = Math.min(Math.floor(durationMs), TIME_MS_MAX);
+    this.#current[slot] = (this.#current[slot] ?? 0) + messages;
+  }
+
+  /** Message counts of the last full minute by wait time in ms. The last entry includes longer waits. */
+  lastMinute(nowMs: number): Uint32Array {
+    if (nowMs >= this.#endMs) this.#turnOver(nowMs);
+    return this.#last;
+  }
+
+  #turnOver(nowMs: number): void {
+    const isRecent = nowMs < this.#endMs + MINUTE_MS;
+    [this.#last, this.#current] = [this.#current, this.#last];
+    this.#current.fill(0);
+    // If nothing was sent for more than a minute, the last minute is empty too.
+    if (!isRecent) this.#last.fill(0);
+    this.#endMs = isRecent ? this.#endMs + MINUTE_MS : nowMs + MINUTE_MS;
+  }
+}

@@ -23,13 +23,13 @@ import {
   Acknowledgements,
   type OnAnswered,
   type OnStoreResult,
+  SendTimes,
   type SpecialAnswer,
   type Stored,
 } from './acknowledgements.ts';
 import type { MessageSpans } from './message-spans.ts';
 import { KEY_BYTES_MAX, type SendAnswer } from './send-answer.ts';
 import type { SendCounts } from './send-counts.ts';
-import { SendTimes } from './send-times.ts';
 
 /** Maximum number of waiting sends in each ring; a power of two. */
 export const WAITING_MAX = 16_384;

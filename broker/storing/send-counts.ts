@@ -1,9 +1,21 @@
-/** Counts stored messages, for metrics and admin tools. Each message costs only a few additions. */
-import type { HistogramSeries } from '../../runtime/metrics/mod.ts';
+/**
+ * Counts stored messages and their sizes.
+ *
+ * The sizes are histograms by topic and type. They also give the number of messages, so the metrics
+ * need no separate counter.
+ *
+ * As in RocketMQ, a half, delayed or timed message is counted in the system topic in which it waits. A
+ * delayed message is counted again when it arrives in its own topic.
+ */
+
+import { findAwaited, isDerivedTopic, isSystemTopic } from '../../protocol/mod.ts';
+import { HistogramSeries } from '../../runtime/metrics/mod.ts';
+import type { BrokerMeter } from '../metrics.ts';
 import type { Topic } from '../tables/topics/topic.ts';
 
 export type Arrival = 'plain' | 'sharded' | 'delayed';
 
+/** Counts stored messages, for metrics and admin tools. Each message costs only a few additions. */
 export class SendCounts {
   messages = 0;
   bytes = 0;
@@ -59,4 +71,40 @@ export class SendCounts {
     if (isSharded) return (topic.shardedSizes ??= this.#sizesOf(topic, 'sharded'));
     return (topic.sizes ??= this.#sizesOf(topic, 'plain'));
   }
+}
+
+type Sizes = Pick<BrokerMeter, 'rocketmq_message_size'>;
+
+/** A series that is not exported, for retries and dead letters. RocketMQ does not show their sizes. */
+const hidden = new HistogramSeries([]);
+
+const types: Readonly<Record<Arrival, string>> = {
+  plain: 'normal',
+  sharded: 'fifo',
+  delayed: 'delay',
+};
+
+export function sizesOf(
+  metrics: Sizes,
+  topic: { readonly name: string },
+  arrival: Arrival,
+): HistogramSeries {
+  if (isDerivedTopic(topic.name)) return hidden;
+  return metrics.rocketmq_message_size.labelled(labelsOf(topic.name, arrival));
+}
+
+export function forgetSizes(metrics: Sizes, topic: string): void {
+  for (const arrival of ['plain', 'sharded', 'delayed'] as const) {
+    metrics.rocketmq_message_size.forget(labelsOf(topic, arrival));
+  }
+}
+
+function labelsOf(topic: string, arrival: Arrival) {
+  const awaited = findAwaited(topic);
+  const type = (arrival === 'plain' && awaited) || types[arrival];
+  return {
+    topic,
+    message_type: awaited === 'transaction' ? awaited : type,
+    is_system: String(isSystemTopic(topic)),
+  };
 }

@@ -98,7 +98,7 @@ export const targets: Readonly<Record<string, Target>> = {
     load: () => import('./targets/replication.ts'),
     sources: [
       'broker/replication/protocols.ts',
-      'broker/replication/received-log.ts',
+      'broker/replication/master-link.ts',
       'store/appending/record-copier.ts',
       'store/dispatch/replay.ts',
     ],

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { PropertyList, readExpression } from '../../../protocol/mod.ts';
+import { Failure, PropertyList, readExpression } from '../../../protocol/mod.ts';
 import { QueueQuery, QueueRead } from '../../../store/mod.ts';
 import { DrivenStore } from '../../../test/stores/driven-store.ts';
-import { recordFilter } from './record-filter.ts';
+import { recordFilter, requireExpression } from './record-filter.ts';
 
 function passes(expression: string, properties: string | undefined): boolean {
   const buffer = Buffer.from(`before${properties ?? ''}after`);
@@ -54,4 +54,27 @@ test('long properties count as work, and too much work for one message is refuse
     false,
   ]);
   expect(() => filterOf(1000)(0, 100, 0)).toThrow('Cannot apply the filter');
+});
+
+const enabled = { enablePropertyFilter: true };
+
+test('an expression is read where filters by properties are enabled', () => {
+  const stated = { expression: 'a IS NULL', expressionType: 'SQL92' };
+  expect(requireExpression(enabled, stated)(new Map())).toBe(true);
+  expect(() => requireExpression({ enablePropertyFilter: false }, stated)).toThrow('by SQL92');
+});
+
+test('the refusal says what is wrong with the expression', () => {
+  const refused = (stated: Parameters<typeof requireExpression>[1]) => () =>
+    requireExpression(enabled, stated);
+  expect(refused({ expression: 'a', expressionType: 'XPATH' })).toThrow('by XPATH');
+  expect(refused({ expression: 'a >', expressionType: 'SQL92' })).toThrow(Failure);
+  expect(refused({ expression: 'a >', expressionType: 'SQL92' })).toThrow(
+    'cannot read the filter "a >": expected a property or a value at position 3, found the end',
+  );
+});
+
+test('the refusal of a long expression is short', () => {
+  const stated = { expression: `a IS ${'b'.repeat(10_000)}`, expressionType: 'SQL92' };
+  expect(() => requireExpression(enabled, stated)).toThrow(/^.{1,1100}$/);
 });

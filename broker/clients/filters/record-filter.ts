@@ -1,7 +1,49 @@
-/** Evaluates a filter expression on messages in the log. */
-
-import { type Evaluate, Failure, type PropertyLookup } from '../../../protocol/mod.ts';
+/** Parses the filter expression of a consumer, and evaluates it on messages in the log. */
+import {
+  type Evaluate,
+  Failure,
+  FilterSyntaxError,
+  type PropertyLookup,
+  readExpression,
+} from '../../../protocol/mod.ts';
 import type { PropertyReader, QueueQuery } from '../../../store/mod.ts';
+import type { BrokerConfig } from '../../config.ts';
+
+const SHOWN_CHARACTERS_MAX = 500;
+
+interface Stated {
+  readonly expression: string;
+  readonly expressionType: string | undefined;
+}
+
+/**
+ * Throws a `Failure` for an expression that the broker cannot use.
+ * `refusal` names the failure for an expression that cannot be parsed.
+ */
+export function requireExpression(
+  { enablePropertyFilter }: Pick<BrokerConfig, 'enablePropertyFilter'>,
+  { expression, expressionType }: Stated,
+  refusal: 'FilterDataNotFound' | 'SubscriptionUnparsable' = 'SubscriptionUnparsable',
+): Evaluate {
+  if (!enablePropertyFilter || expressionType !== 'SQL92') {
+    const remark = `The broker does not support consumer to filter message by ${expressionType}`;
+    throw new Failure('InternalError', remark);
+  }
+  try {
+    return readExpression(expression);
+  } catch (error) {
+    if (!(error instanceof FilterSyntaxError)) throw error;
+    throw new Failure(
+      refusal,
+      `cannot read the filter "${cut(expression)}": ${cut(error.message)}`,
+    );
+  }
+}
+
+/** Shortens a long expression, because the refusal that quotes it must fit into a header. */
+function cut(text: string): string {
+  return text.length > SHOWN_CHARACTERS_MAX ? `${text.slice(0, SHOWN_CHARACTERS_MAX)}…` : text;
+}
 
 export type RecordFilter = NonNullable<QueueQuery['accepts']>;
 
@@ -10,6 +52,7 @@ const WORK_OF_VALUE = 20;
 /** The work limits: about 10 ms for one read, and about 100 ms for one message. */
 const WORK_MAX = { ofRead: 2_000_000, ofMessage: 20_000_000 };
 
+/** Evaluates a filter expression on messages in the log. */
 export function recordFilter(
   properties: Pick<PropertyReader, 'find'>,
   evaluate: Evaluate,

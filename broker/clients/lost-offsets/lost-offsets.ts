@@ -7,7 +7,7 @@
  *
  * - `reader-checks.ts`: which offsets are accepted. After a promotion, every pull and commit is
  *   checked.
- * - `trusted-groups.ts`: after a loss within a site, a group is checked only until its first valid
+ * - `TrustedGroups`: after a loss within a site, a group is checked only until its first valid
  *   pull.
  * - `saved-commits.ts`: how the commits from before the loss are corrected.
  */
@@ -28,14 +28,13 @@ import { type Clock, type Log, SampledWarning, type Timer } from '../../../runti
 import type { QueueStore } from '../../../store/mod.ts';
 import type { FindArchive } from '../../storing/archive.ts';
 import type { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';
-import type { GroupQueue, Queue } from '../../tables/offsets/group-queue.ts';
+import { type GroupQueue, keyOf, type Queue } from '../../tables/offsets/group-queue.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
 import type { Consumers } from '../consumers.ts';
 import { lossAfter, type Takeover } from './loss-watch.ts';
 import { QueueEnds } from './queue-ends.ts';
 import { type Lookups, type PullAnswer, ReaderChecks, type SetBack } from './reader-checks.ts';
 import { SavedCommits } from './saved-commits.ts';
-import { TrustedGroups } from './trusted-groups.ts';
 
 const HOUR_MS = 3_600_000;
 /** Caps the duration of the checks, which slow pulls. An archive can keep messages for months. */
@@ -260,4 +259,51 @@ export function namesOtherMessage(message: DecodedRecord, ids: (string | undefin
 export function answerToCommit(isTaken: boolean, isLimited: boolean): { remark?: string } {
   if (!isTaken) return { remark: 'Offset has been previously reset' };
   return isLimited ? { remark: LIMITED_COMMIT } : {};
+}
+
+interface TrustedGroupsParts {
+  readonly offsets: Pick<ConsumerOffsets, 'findReset'>;
+  readonly replication: Pick<Takeover, 'lastLoss'>;
+  readonly commits: SavedCommits;
+  readonly ends: QueueEnds;
+  readonly entriesMax: number;
+}
+
+/**
+ * The offset checks after a loss within a site. In this case all members leave the former master. So
+ * one valid pull proves that the group reads this log, and ends the group's checks in that queue.
+ *
+ * At most `entriesMax` pairs of group and queue are trusted. Further pairs are still checked.
+ */
+class TrustedGroups {
+  readonly #parts: TrustedGroupsParts;
+  readonly #keys = new Set<string>();
+
+  constructor(parts: TrustedGroupsParts) {
+    this.#parts = parts;
+  }
+
+  /** Whether the group needs no more checks here. A group without a commit has nothing to check. */
+  trusts(place: GroupQueue): boolean {
+    if (this.#keys.has(keyOf(place))) return true;
+    const { commits, ends, replication } = this.#parts;
+    const committed = commits.find(place);
+    // If the broker has restarted since the loss, a commit past the old queue end may be a valid new
+    // one.
+    const isFirst = replication.lastLoss?.isNew === true;
+    if (committed !== undefined && (isFirst || committed <= ends.atLoss(place))) return false;
+    this.#add(place);
+    return true;
+  }
+
+  noteGoodPull(place: GroupQueue): void {
+    const { ends, offsets } = this.#parts;
+    const reset = offsets.findReset(place.topic, place.group, place.queueId);
+    // After a reset to an offset before the loss, keep checking until a pull shows that it took effect.
+    if (reset === undefined || reset > ends.atLoss(place)) this.#add(place);
+  }
+
+  #add(place: GroupQueue): void {
+    if (this.#keys.size < this.#parts.entriesMax) this.#keys.add(keyOf(place));
+  }
 }

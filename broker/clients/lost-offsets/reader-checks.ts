@@ -4,14 +4,17 @@
  * which log it came from. So the offset of a pull or a commit is accepted only up to the highest of:
  *
  * - the end that the queue had at the loss;
- * - the group's commit or, for a consumer that keeps its own offsets, its position (`positions.ts`);
+ * - the group's commit or, for a consumer that keeps its own offsets, its position;
  * - the offsets that this master has given to the same reader.
  *
  * Only accepted offsets become commits and positions, so no message before them was skipped. Another
  * member's pulls are not considered, because that member may stop before it consumes the messages.
+ *
+ * A position is the offset of a consumer's last accepted pull. The master
+ * records it for broadcasting consumers, which never commit, and for a group before its first commit.
  */
-
 import type { ServerConnection } from '../../../network/remoting/mod.ts';
+import type { PositionEntry } from '../../../protocol/bodies/mod.ts';
 import { brokerRequests } from '../../../protocol/mod.ts';
 import type { Clock, SampledWarning } from '../../../runtime/mod.ts';
 import type { LogStore } from '../../../store/mod.ts';
@@ -23,8 +26,6 @@ import {
   queueKeyOf,
 } from '../../tables/offsets/group-queue.ts';
 import type { Consumers } from '../consumers.ts';
-import { ByConnection } from './by-connection.ts';
-import { positionAfter, repeatSetBack, safeStartOf } from './positions.ts';
 import type { QueueEnds } from './queue-ends.ts';
 import { Readers } from './readers.ts';
 import type { SavedCommits } from './saved-commits.ts';
@@ -251,4 +252,87 @@ function moveTo(reading: Reading, offset: number): void {
   reading.last = offset;
   reading.next = Math.max(reading.next, offset);
   reading.isAtSlave = false;
+}
+
+type Move = PositionEntry['setBack'];
+
+/** The offset at which to serve a consumer that asks for `offset`, so that it skips nothing. */
+function safeStartOf(
+  position: PositionEntry | undefined,
+  offset: number,
+  endAtLoss: number,
+): number {
+  const start = Math.min(offset, Math.max(position?.next ?? 0, endAtLoss));
+  return repeatSetBack(position?.setBack, start);
+}
+
+/**
+ * Repeats an earlier move back (`setBack`) if `start` is within its range. A Java client never lowers
+ * the offset in its local file, so after a restart it may again ask for an offset of the lost log.
+ */
+function repeatSetBack(setBack: Move, start: number): number {
+  return setBack !== undefined && start <= setBack.from ? Math.min(start, setBack.to) : start;
+}
+
+/** The position after a pull; undefined if it stays the same. */
+function positionAfter(
+  former: PositionEntry | undefined,
+  pull: { readonly last: number; readonly setBack?: Move },
+  logEnd: number,
+): PositionEntry | undefined {
+  const setBack = joinSetBacks(former?.setBack, pull.setBack);
+  if (former?.next === pull.last && former.setBack?.from === setBack?.from) return undefined;
+  return { next: pull.last, at: logEnd, setBack };
+}
+
+function joinSetBacks(former: Move, later: Move): Move {
+  if (later === undefined) return former;
+  const { from, to } = former !== undefined && later.to <= former.from ? former : later;
+  return { from: Math.max(from, later.from), to: Math.min(to, later.to) };
+}
+
+interface Connection {
+  readonly closed: boolean;
+}
+
+/** Values by connection and key. When it is full, the connection with the most values is cleared. */
+export class ByConnection<V> {
+  readonly #tables = new Map<Connection, Map<string, V>>();
+  readonly #sizeMax: number;
+  #size = 0;
+
+  constructor(sizeMax: number) {
+    this.#sizeMax = sizeMax;
+  }
+
+  find(connection: Connection, key: string): V | undefined {
+    return this.#tables.get(connection)?.get(key);
+  }
+
+  set(connection: Connection, key: string, value: V): void {
+    if (this.find(connection, key) === undefined) {
+      if (this.#size >= this.#sizeMax) this.#makeRoom();
+      this.#size++;
+    }
+    const table = this.#tables.get(connection) ?? new Map<string, V>();
+    this.#tables.set(connection, table.set(key, value));
+  }
+
+  forgetClosed(): void {
+    for (const connection of this.#tables.keys()) if (connection.closed) this.#forget(connection);
+  }
+
+  #makeRoom(): void {
+    this.forgetClosed();
+    if (this.#size < this.#sizeMax) return;
+    const [largest] = [...this.#tables].reduce((one, other) =>
+      other[1].size > one[1].size ? other : one,
+    );
+    this.#forget(largest);
+  }
+
+  #forget(connection: Connection): void {
+    this.#size -= this.#tables.get(connection)?.size ?? 0;
+    this.#tables.delete(connection);
+  }
 }

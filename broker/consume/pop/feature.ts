@@ -1,6 +1,6 @@
 /** POP: the broker hands out single messages, and repeats those that nobody acknowledges. */
-
 import { orderInfoTable, requestModeTable } from '../../../protocol/bodies/mod.ts';
+import { REVIVE_GROUP, reviveTopic } from '../../../protocol/mod.ts';
 import { openClients } from '../../clients/feature.ts';
 import type { Sharing } from '../../kernel/hooks.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
@@ -12,10 +12,10 @@ import { FirstOffsets } from '../queues/first-offsets.ts';
 import { ackHandlers } from './ack-handlers.ts';
 import { assignmentHandlers } from './assignment-handlers.ts';
 import { OrderTable } from './order-table.ts';
-import { observePop } from './pop-gauges.ts';
 import { popHandlers } from './pop-handlers.ts';
 import { PopService } from './pop-service.ts';
 import { RequestModes } from './request-modes.ts';
+import { visibleMsOf } from './state.ts';
 
 interface Shared {
   readonly pop: PopService;
@@ -88,4 +88,33 @@ function declareTables({ tables }: Kernel) {
     exists: 'onceUsed',
   });
   return { modes, orders };
+}
+
+/** The gauges of POP, read at each scrape. */
+function observePop(pop: PopService): void {
+  const { clock, config, metrics, offsets, store } = pop.parts;
+  const revive = reviveTopic(config.brokerClusterName);
+  const one = (value: () => number) => () => [{ labels: {}, value: value() }];
+  const byQueue = (value: (queueId: number) => number) => () =>
+    Array.from({ length: config.reviveQueueNum }, (_, queueId) => ({
+      labels: { queue_id: String(queueId) },
+      value: pop.state === undefined ? 0 : Math.max(0, value(queueId)),
+    }));
+  metrics.gantry_held_pops.observe(one(() => pop.polls.held.count));
+  metrics.rocketmq_pop_checkpoint_buffer_size.observe(one(() => pop.state?.openCount ?? 0));
+  metrics.rocketmq_pop_offset_buffer_size.observe(one(() => pop.state?.unexported.moved.size ?? 0));
+  metrics.rocketmq_pop_revive_lag_milliseconds.observe(
+    byQueue(
+      (queueId) =>
+        store.topic(revive).queue(queueId).maxOffset -
+        1 -
+        (offsets.find(revive, REVIVE_GROUP, queueId) ?? -1),
+    ),
+  );
+  metrics.rocketmq_pop_revive_latency_milliseconds.observe(
+    byQueue((queueId) => {
+      const first = pop.state?.firstDue;
+      return first?.reviveQueueId === queueId ? clock.wallMs() - visibleMsOf(first) : 0;
+    }),
+  );
 }

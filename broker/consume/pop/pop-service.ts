@@ -2,7 +2,6 @@
  * The service for POP consumers. A master loads the state if its store has POP data, or else at the
  * first request. A broker without POP consumers runs no timers for POP.
  */
-
 import type { ServerConnection } from '../../../network/remoting/mod.ts';
 import { Failure, POP_JOURNAL_TOPIC, reviveTopic } from '../../../protocol/mod.ts';
 import {
@@ -22,8 +21,7 @@ import { offsetsOf } from './order-lock.ts';
 import type { PopParts } from './parts.ts';
 import { Polls } from './polls.ts';
 import { type ServedSession, Session, type Steps } from './session.ts';
-import { StandIn } from './stand-in.ts';
-import { type GroupQueue, type PopState, READERS_PER_SLICE } from './state.ts';
+import { type GroupQueue, PopState, READERS_PER_SLICE } from './state.ts';
 
 const LOAD_STEPS_PER_TURN = 32;
 const LOAD_PAUSE_MS = 10;
@@ -330,5 +328,44 @@ export class PopService implements LogTable {
   #endWait(): void {
     this.#loaded?.resolve();
     this.#loaded = undefined;
+  }
+}
+
+const COMMIT_MS = 50;
+
+/**
+ * POP on a configured slave whose master is down. The slave cannot write the journal or retry topics.
+ * So it starts at the committed offsets, keeps its pops in memory, and commits the offset of the oldest
+ * unacknowledged message. The master later continues there, and delivers the later messages again.
+ */
+class StandIn implements ServedSession {
+  readonly state: PopState = new PopState();
+  readonly journal: ServedSession['journal'] = { hasUnsaved: false, keepMessage: () => undefined };
+  readonly answers: ServedSession['answers'] = { whenSafe: (answer) => Promise.resolve(answer) };
+  readonly #parts: Pick<PopParts, 'clock' | 'offsets'>;
+  readonly #timer: Timer;
+
+  constructor(parts: Pick<PopParts, 'clock' | 'offsets'>) {
+    this.#parts = parts;
+    this.#timer = parts.clock.every(COMMIT_MS, () => this.#commit());
+  }
+
+  close(): void {
+    this.#timer.cancel();
+    this.#commit();
+  }
+
+  #commit(): void {
+    const { offsets } = this.#parts;
+    const { unexported, unsaved } = this.state;
+    const acked = Array.from(unsaved.changed, ({ queue }) => queue);
+    for (const queue of new Set([...unsaved.moved, ...acked])) {
+      const { group, queueId, topic } = queue;
+      this.state.follow(queue, offsets.find(topic, group, queueId));
+      if (queue.next === undefined) continue;
+      queue.committed = Math.min(queue.next, queue.oldestOffset);
+      offsets.commit(topic, group, queueId, queue.committed);
+    }
+    for (const sets of [unsaved, unexported]) for (const set of Object.values(sets)) set.clear();
   }
 }

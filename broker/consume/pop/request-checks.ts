@@ -2,8 +2,7 @@
 import { waitMsMaxOf } from '../../../network/access/mod.ts';
 import { Failure, PERMISSION, realTopicOf } from '../../../protocol/mod.ts';
 import { type QueueQuery, TOPIC_BYTES_MAX } from '../../../store/mod.ts';
-import { recordFilter } from '../../clients/filters/record-filter.ts';
-import { requireExpression } from '../../clients/filters/required-expression.ts';
+import { recordFilter, requireExpression } from '../../clients/filters/record-filter.ts';
 import { filterOf, isTagType, tagSubscription } from '../../clients/subscription.ts';
 import { FAQ } from '../../storing/append-failures.ts';
 import type { Topic } from '../../tables/topics/topic.ts';

@@ -9,7 +9,7 @@ import { Failure, type Int64, PERMISSION } from '../../../protocol/mod.ts';
 import { type Address, formatAddress } from '../../../runtime/mod.ts';
 import type { ConsumerVersions } from '../../clients/consumer-versions.ts';
 import type { Consumers } from '../../clients/consumers.ts';
-import { requireExpression } from '../../clients/filters/required-expression.ts';
+import { requireExpression } from '../../clients/filters/record-filter.ts';
 import {
   isTagType,
   propertySubscription,

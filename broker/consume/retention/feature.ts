@@ -3,9 +3,8 @@
 import type { Feature } from '../../kernel/hooks.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { parseTime } from '../../storing/times.ts';
-import { observeBlocker } from './blocker-gauges.ts';
 import type { Forecast } from './forecast.ts';
-import { observeLosses } from './loss-gauges.ts';
+import { observeBlocker, observeLosses } from './gauges.ts';
 import { Removals } from './removals.ts';
 import { Review } from './review.ts';
 

@@ -8,10 +8,10 @@
  * delay the record. A replica may then miss the record. Masters of older versions write no record at
  * all. A replica without the record asks the master where its log begins.
  */
-
 import type { RemovalsEntry } from '../../../protocol/bodies/mod.ts';
 import type { Clock } from '../../../runtime/mod.ts';
 import type {
+  LogStore,
   QueueStore,
   RemovalProposal,
   RetentionStore,
@@ -22,7 +22,6 @@ import type { Replication } from '../../replication/replication.ts';
 import type { BrokerRole } from '../../storing/role.ts';
 import { Changes } from '../../tables/files/changes.ts';
 import type { Losses } from '../../tables/offsets/losses.ts';
-import { checkDiskAsLogGrows } from './disk-checks.ts';
 import type { Review } from './review.ts';
 import type { Verdict } from './rule.ts';
 
@@ -186,4 +185,24 @@ export class Removals {
     if (from <= this.#appended.at) this.#appended = this.#confirmed;
     if (from < this.#decided) this.#decided = 0;
   }
+}
+
+/** The log may grow by this share of the disk between checks. The reserve is usually 16 times that. */
+const UNCHECKED_SHARE = 0.005;
+
+/**
+ * Checks the disk usage whenever the log has grown by a certain amount, and not only on a timer.
+ * Otherwise fast senders could use up the reserve of a small disk between two checks. The journal could
+ * then record no acknowledgement and no upload, and so no file could be removed.
+ */
+function checkDiskAsLogGrows(clock: Clock, store: LogStore & RetentionStore): void {
+  const stepBytes = store.disks.log.totalBytes * UNCHECKED_SHARE;
+  let checkedEnd = store.writtenEnd;
+  const onWatermark = (): void => {
+    if (Math.abs(store.writtenEnd - checkedEnd) <= stepBytes) return;
+    checkedEnd = store.writtenEnd;
+    // Clean at the end of the turn, because the caller may be reading the log.
+    clock.endOfTurn(() => store.clean());
+  };
+  store.observe({ onWatermark });
 }

@@ -16,15 +16,13 @@ import {
 import type { Topics } from '../../tables/topics/topics.ts';
 import {
   committedOffset,
+  handlerOf,
   maxOffset,
   minOffset,
-  offsetFrom,
-  offsetUntil,
-} from './logical-offsets.ts';
-import {
-  handlerOf,
   type OffsetHandlers,
   type OffsetName,
+  offsetFrom,
+  offsetUntil,
   QueueRequests,
   type QueueRequestsParts,
 } from './queue-requests.ts';

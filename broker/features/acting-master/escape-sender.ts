@@ -4,7 +4,6 @@
  * has stored a message but has not flushed or replicated it, the message is not sent again. But it does
  * not count as escaped, so this group's own master will also deliver it after coming back.
  */
-
 import {
   RemoteRefusal,
   type RemotingClient,
@@ -12,12 +11,19 @@ import {
 } from '../../../network/remoting/mod.ts';
 import type { TopicRouteData } from '../../../protocol/bodies/mod.ts';
 import {
+  AUTO_CREATE_TOPIC,
   brokerRequests,
   type DecodedRecord,
   Failure,
+  formatProperties,
   HALF_TOPIC,
   PERMISSION,
+  PROPERTY,
+  parseProperties,
   responseCodes,
+  SYS_FLAG,
+  TIME_PROPERTIES,
+  TIMER_TOPIC,
 } from '../../../protocol/mod.ts';
 import {
   type Clock,
@@ -31,7 +37,6 @@ import type { OtherBrokers } from '../../clients/peers/other-brokers.ts';
 import type { BrokerConfig } from '../../config.ts';
 import { findMessage } from '../../storing/store-message.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
-import { escapeHeaderOf } from './escape-request.ts';
 
 const SENDS_MAX = 256;
 const SENDING_BYTES_MAX = 8_388_608;
@@ -177,4 +182,42 @@ function mastersOf(route: TopicRouteData | undefined, ownName: string) {
     const isWritable = (perm & PERMISSION.write) !== 0 && queues > 0 && brokerName !== ownName;
     return isWritable && address !== undefined ? [{ address, brokerName, queues }] : [];
   });
+}
+
+const KEPT_FLAGS = SYS_FLAG.compressed | SYS_FLAG.multiTags | SYS_FLAG.compressionMask;
+/** The retry limit in the request. It is so high that the receiver never creates a dead letter. */
+const RETRIES_MAX = 2 ** 31 - 1;
+
+/**
+ * The header that sends a delayed, timed or half message to another broker group, with this
+ * broker's `queueId`. Undefined if the message has no topic.
+ */
+function escapeHeaderOf(record: DecodedRecord, ownGroup: string) {
+  const properties = parseProperties(record.properties);
+  const topic = properties.get(PROPERTY.REAL_TOPIC);
+  const queueId = Number(properties.get(PROPERTY.REAL_QUEUE_ID) ?? 0);
+  if (topic === undefined || !(queueId >= 0)) return undefined;
+  const isHalf = record.topic === HALF_TOPIC;
+  // These properties are removed, because they would make the receiver delay the message again. A timed
+  // message keeps its time properties: the receiver ignores them if `TIMER_OUT_MS` is present.
+  const waits = [
+    PROPERTY.DELAY,
+    PROPERTY.TRANSACTION,
+    ...(record.topic === TIMER_TOPIC ? [] : TIME_PROPERTIES),
+  ];
+  const removed = [PROPERTY.REAL_TOPIC, PROPERTY.REAL_QUEUE_ID, 'WAIT', ...(isHalf ? [] : waits)];
+  for (const name of removed) properties.delete(name);
+  return {
+    producerGroup: properties.get(PROPERTY.PRODUCER_GROUP) ?? ownGroup,
+    topic,
+    defaultTopic: AUTO_CREATE_TOPIC,
+    defaultTopicQueueNums: 1,
+    queueId,
+    sysFlag: (record.sysFlag & KEPT_FLAGS) | (isHalf ? SYS_FLAG.transactionPrepared : 0),
+    bornTimestamp: record.bornTimestamp,
+    flag: record.flag,
+    properties: formatProperties(properties),
+    reconsumeTimes: record.reconsumeTimes,
+    maxReconsumeTimes: RETRIES_MAX,
+  };
 }

@@ -1,6 +1,9 @@
-/** Connects the backups in a bucket with the store, the journal and the group. */
+/**
+ * Connects the backups in a bucket with the store, the journal and the group, and reports them in
+ * metrics and in texts for the operator.
+ */
 import { type Bucket, BucketError, type BucketSettings } from '../../../network/bucket/mod.ts';
-import type { Runtime } from '../../../runtime/mod.ts';
+import type { Clock, Runtime } from '../../../runtime/mod.ts';
 import type { ReplicaStore } from '../../../store/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
 import type { BrokerMeter } from '../../metrics.ts';
@@ -12,13 +15,11 @@ import type { BrokerRole } from '../../storing/role.ts';
 import { parseTime } from '../../storing/times.ts';
 import { isTiering } from '../tier/options.ts';
 import { BackupKeys } from './backup-keys.ts';
-import type { Manifest, Origin } from './catalog.ts';
-import { folderOf, tierFolderOf } from './catalog.ts';
+import { folderOf, type Manifest, type Origin, tierFolderOf } from './catalog.ts';
 import { encryptedBucket } from './encrypted-bucket.ts';
 import { LogFiles } from './log-files.ts';
 import { markLog } from './marked-log.ts';
 import { FolderOwner, serversOf } from './owner.ts';
-import { observeBackups } from './reporting.ts';
 import { ScheduledBackups, type ScheduleParts } from './scheduled-backups.ts';
 import { StorePlace } from './store-place.ts';
 import { type MarkedLog, upload } from './upload.ts';
@@ -190,4 +191,43 @@ function takeFrom(
       throw error;
     });
   };
+}
+
+type State = Pick<
+  ScheduledBackups,
+  'dueMs' | 'failure' | 'failures' | 'hidden' | 'known' | 'missingKey' | 'takenMs' | 'windows'
+>;
+
+function observeBackups(metrics: BrokerMeter, clock: Clock, backups: State): void {
+  const secondsSince = (timeMs: number | undefined) =>
+    timeMs === undefined
+      ? []
+      : [{ labels: {}, value: Math.max(0, clock.wallMs() - timeMs) / 1000 }];
+  metrics.gantry_backup_age_seconds.observe(() => secondsSince(backups.takenMs));
+  metrics.gantry_backup_overdue_seconds.observe(() => secondsSince(backups.dueMs));
+  metrics.gantry_backup_failures_total.observe(() => [{ labels: {}, value: backups.failures }]);
+}
+
+/** Entries of the answer to `GET_BROKER_RUNTIME_INFO`. What is not known is left out. */
+export function backupInfo({
+  dueMs,
+  failure,
+  hidden,
+  known,
+  missingKey,
+  windows,
+}: State): Record<string, string> {
+  const entries = Object.entries({
+    backupDueTimestamp: Number.isFinite(dueMs) ? dueMs : undefined,
+    backupFailure: failure ?? missingKey,
+    backupVersionsProblem: hidden.problem,
+    backupWindows: windows?.length,
+    backupLastTimestamp: known?.last?.timeMs,
+    backupLastBytes: known?.last?.addedBytes,
+    backupFromTimestamp: windows?.at(-1)?.fromMs,
+    backupGapTimestamp: windows?.at(-2)?.untilMs,
+  });
+  return Object.fromEntries(
+    entries.flatMap(([key, value]) => (value === undefined ? [] : [[key, String(value)]])),
+  );
 }

@@ -5,8 +5,7 @@ import type { BrokerConfig } from '../../config.ts';
 import type { Sharing, StartOptions } from '../../kernel/hooks.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { openUsers } from '../../security/users/feature.ts';
-import { createBackups, type OpenBucket } from './backups.ts';
-import { backupInfo } from './reporting.ts';
+import { backupInfo, createBackups, type OpenBucket } from './backups.ts';
 import { type Restored, restoreAtStart } from './restoring.ts';
 import type { ScheduledBackups } from './scheduled-backups.ts';
 

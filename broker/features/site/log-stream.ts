@@ -3,11 +3,11 @@
  * primary needs no additional address. The standby limits the rate by delaying its reads. A low rate
  * never causes a timeout; only a silent primary does.
  */
-
 import type { RemotingClient } from '../../../network/remoting/mod.ts';
 import { brokerRequests, NO_BODY } from '../../../protocol/mod.ts';
 import {
   type Address,
+  type Clock,
   type Connection,
   type ConnectionEvents,
   sleep,
@@ -15,7 +15,6 @@ import {
 } from '../../../runtime/mod.ts';
 import { reasonOf } from '../../replication/link.ts';
 import type { SitePath } from '../../replication/upstream.ts';
-import { LinkLimit } from './link-limit.ts';
 import type { SiteParts } from './parts.ts';
 
 /** Maximum number of copied bytes that the standby's replicas have not confirmed yet. */
@@ -107,5 +106,46 @@ export class LogStream implements SitePath {
         events.onClose(error);
       },
     };
+  }
+}
+
+/** After a quiet period, a burst may have as many bytes as the limit allows in this time. */
+const BURST_MS = 100;
+const CHECK_MS = { min: 5, max: 500 };
+
+type Config = { readonly otherSiteBytesPerSecond: number };
+
+/** Enforces `otherSiteBytesPerSecond` over all connections. A new limit applies at once. */
+class LinkLimit {
+  readonly #clock: Clock;
+  readonly #config: Config;
+  #excessBytes = 0;
+  #countedMs = 0;
+
+  constructor(clock: Clock, config: Config) {
+    this.#clock = clock;
+    this.#config = config;
+  }
+
+  count(bytes: number): void {
+    const nowMs = this.#clock.monotonicMs();
+    const perMs = this.#bytesPerMs;
+    const left = this.#excessBytes - (nowMs - this.#countedMs) * perMs;
+    this.#excessBytes = perMs === 0 ? 0 : Math.max(left, -BURST_MS * perMs) + bytes;
+    this.#countedMs = nowMs;
+  }
+
+  get isExceeded(): boolean {
+    this.count(0);
+    return this.#excessBytes > 0;
+  }
+
+  get checkMs(): number {
+    const ms = this.isExceeded ? Math.ceil(this.#excessBytes / this.#bytesPerMs) : 0;
+    return Math.max(CHECK_MS.min, Math.min(ms, CHECK_MS.max));
+  }
+
+  get #bytesPerMs(): number {
+    return this.#config.otherSiteBytesPerSecond / 1000;
   }
 }

@@ -9,6 +9,8 @@ import {
   HALF_TOPIC,
   PROPERTY,
   type PropertyLookup,
+  parseProperties,
+  recallKey,
   SCHEDULE_TOPIC,
   TIMER_TOPIC,
   WAITING_TOPICS,
@@ -25,14 +27,15 @@ import type { BrokerConfig } from '../../config.ts';
 import type { DelayProgress } from '../../send/delays/delay-progress.ts';
 import {
   type RollConfig,
+  readTimed,
   requestedMs,
   rollMsOf,
   slotOf,
   wantedRollMs,
 } from '../../send/timers/timed-message.ts';
+import { findMessage } from '../../storing/store-message.ts';
 import type { Account, Accounts } from './accounts.ts';
 import { type Counting, ITEMS_A_TURN } from './counting.ts';
-import { freesTimer } from './recalls.ts';
 
 const HOUR_MS = 3_600_000;
 /** Properties that hold lists. Each item after the first adds an index or light queue entry. */
@@ -284,4 +287,36 @@ export class WaitingMessages {
 function roundUp(place: number, first: number): number {
   const step = 2 ** Math.floor(Math.log2(Math.max(1, (place - first) * ROUNDING)));
   return Math.ceil(place / step) * step;
+}
+
+/** If this many records share a key, the recall is ignored, and the timer counts until it is due. */
+const HITS_MAX = 16;
+
+type Store = SearchStore;
+
+/**
+ * Whether a recall frees one of a tenant's timers: it must be the first for its message, and the
+ * message's slot must be `firstMs` or later.
+ */
+function freesTimer(store: Store, logOffset: number, slotMs: number, firstMs: number): boolean {
+  const recall = findTimed(store, logOffset, slotMs);
+  if (recall === undefined || recall.recalls !== recallKey(recall.topic, recall.key)) return false;
+  const { key, outMs, topic } = recall;
+  const endMs = Number.MAX_SAFE_INTEGER;
+  const hits = store.keys.find({ topic: TIMER_TOPIC, key, hitsMax: HITS_MAX, beginMs: 0, endMs });
+  if (hits.length >= HITS_MAX) return false;
+  const earlier = hits
+    .filter((offset) => offset < logOffset)
+    .flatMap((offset) => findTimed(store, offset, slotMs) ?? [])
+    .filter((one) => one.key === key && one.topic === topic && one.outMs === outMs)
+    .filter((one) => !one.isRepeated && slotOf(one) >= firstMs);
+  return earlier.length > 0 && earlier.every(({ recalls }) => recalls === undefined);
+}
+
+function findTimed(store: Store, logOffset: number, slotMs: number) {
+  const record = findMessage(store, logOffset);
+  if (record?.topic !== TIMER_TOPIC) return undefined;
+  const properties = parseProperties(record.properties);
+  const timed = readTimed(record, properties, slotMs);
+  return timed && { ...timed, key: properties.get(PROPERTY.UNIQUE_KEY) ?? '' };
 }

@@ -86,7 +86,7 @@ export class Controllers {
       this.#askWho(address).catch((error: unknown) => {
         requireExpected(error);
         // Assume that a controller which has never answered can fence, so that sends are not slowed. If
-        // the controller is RocketMQ's, the replicas warn it about their lag (`lag-warning.ts`).
+        // the controller is RocketMQ's, the replicas warn it about their lag (`controller-registration.ts`).
         if (!this.#canFence.has(address)) this.#canFence.set(address, true);
       });
     }

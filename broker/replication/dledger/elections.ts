@@ -6,17 +6,18 @@
 import { brokerReplicas } from '../../../protocol/bodies/mod.ts';
 import { Failure } from '../../../protocol/mod.ts';
 import { type LogPosition, type StreamMessage, StreamRaft, type Vote } from '../../../raft/mod.ts';
-import { formatAddress, SampledWarning, sleep } from '../../../runtime/mod.ts';
-import type { Terms } from '../../../store/mod.ts';
+import { parseProperties } from '../../../runtime/config/mod.ts';
+import { type Disk, formatAddress, readText, SampledWarning, sleep } from '../../../runtime/mod.ts';
+import { StoreError, type Terms } from '../../../store/mod.ts';
+import type { BrokerConfig } from '../../config.ts';
 import type { ElectionResult, Facts } from '../core-events.ts';
 import type { ElectionParts } from '../driver.ts';
 import type { Elections, OpenPort } from '../elections.ts';
 import { PLAIN_EPOCH } from '../epochs.ts';
 import { diskCounter, type Others } from '../other-members.ts';
-import { findDiskError } from '../state/reserve-file.ts';
+import { findDiskError, finishReplacing, replaceWithReserve } from '../state/reserve-file.ts';
 import { listOf, type Peer, peersOf } from './options.ts';
 import { RaftPort } from './raft-port.ts';
-import { VoteFile } from './vote-file.ts';
 
 const ELECTION_TICKS = 40;
 const HEARTBEAT_TICKS = 4;
@@ -309,5 +310,51 @@ export class DledgerElections implements Elections {
       notInSyncReplicas: all.filter(({ brokerId }) => !inSync.includes(brokerId)),
     };
     return brokerReplicas.encode({ replicasInfoTable: new Map([[config.brokerName, members]]) });
+  }
+}
+
+/**
+ * The term and the vote of a broker, in RocketMQ's file `currterm`. Gantry adds two keys:
+ * `gantryBehind` stores the vote's `isBehind`, and `gantryMembers` lists the member ids of the group
+ * that the broker joined.
+ */
+export class VoteFile {
+  readonly #disk: Disk;
+  readonly #path: string;
+  readonly #members: string;
+
+  constructor(disk: Disk, config: BrokerConfig) {
+    const ids = peersOf(config).map(({ id }) => id);
+    this.#members = ids.sort().join(',');
+    this.#disk = disk;
+    this.#path = `${config.storePathRootDir}/dledger-${config.dLegerSelfId}/currterm`;
+  }
+
+  /** Loads the vote. The saved term may be below `logTerm`, because RocketMQ never syncs the file. */
+  load(logTerm: number): Vote {
+    finishReplacing(this.#disk, this.#path);
+    const { entries } = parseProperties(readText(this.#disk, this.#path));
+    const values = new Map(entries.map(({ key, value }) => [key, value]));
+    const members = values.get('gantryMembers') ?? this.#members;
+    // Refuse a changed member list. The old and the new list could each elect a master.
+    if (members !== this.#members) {
+      throw new StoreError(
+        'BadOption',
+        `dLegerPeers names ${this.#members}, but this store belongs to a group of ${members}. Name those. To change the members, stop all brokers and remove ${this.#path} in each store`,
+      );
+    }
+    const term = Number(values.get('currTerm') ?? Number.NaN);
+    if (!Number.isSafeInteger(term) || term < logTerm) {
+      return { term: logTerm, votedFor: undefined, isBehind: true };
+    }
+    const votedFor = values.get('voteLeader') || undefined;
+    return { term, votedFor, ...(values.has('gantryBehind') && { isBehind: true }) };
+  }
+
+  /** The vote is on disk when this method returns. Throws `DiskError`. */
+  save({ term, votedFor = '', isBehind }: Vote): void {
+    const ours = isBehind === true ? 'gantryBehind=true' : `gantryMembers=${this.#members}`;
+    const text = `currTerm=${term}\nvoteLeader=${votedFor}\n${ours}\n`;
+    replaceWithReserve(this.#disk, this.#path, text);
   }
 }

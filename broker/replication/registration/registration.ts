@@ -6,7 +6,6 @@
  * version, the name server would take the later parts as already known, and ignore their changes to
  * existing topics.
  */
-
 import { RemotingClient } from '../../../network/remoting/mod.ts';
 import {
   type Registration as Announced,
@@ -19,7 +18,13 @@ import {
   topicRouteData,
 } from '../../../protocol/bodies/mod.ts';
 import { crc32, nameServerRequests, PERMISSION } from '../../../protocol/mod.ts';
-import { type Address, formatAddress, type Runtime, type Timer } from '../../../runtime/mod.ts';
+import {
+  type Address,
+  formatAddress,
+  NetworkError,
+  type Runtime,
+  type Timer,
+} from '../../../runtime/mod.ts';
 import type { NameServerList } from '../../clients/peers/name-server-list.ts';
 import { type BrokerConfig, heartbeatTimeoutMs } from '../../config.ts';
 import type { BrokerRole } from '../../storing/role.ts';
@@ -28,7 +33,6 @@ import { LargeBodies } from '../../tables/files/large-bodies.ts';
 import { shownMapping } from '../../tables/topics/logical-queue.ts';
 import type { Topic } from '../../tables/topics/topic.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
-import { FormerHosts } from './former-hosts.ts';
 import { NameServerLink, type Scope } from './name-server-link.ts';
 
 /** Time between checks for a restarted name server. */
@@ -463,4 +467,49 @@ function* inTurns(topics: Topics): Generator<Topic[], never> {
 function limited(topic: TopicConfig, brokerPermission: number): TopicConfig {
   const isFree = (brokerPermission & READ_WRITE) === READ_WRITE;
   return { ...topic, perm: isFree ? topic.perm : topic.perm & brokerPermission };
+}
+
+/**
+ * Closes connections to former IP addresses of name servers. Name server A may get the former address
+ * of name server B while DNS still has B's old record. Both host names then lead to A, and B never
+ * hears of this broker. When two host names lead to one address, they are resolved again, one at a time.
+ */
+class FormerHosts {
+  readonly #runtime: Runtime;
+  readonly #client: RemotingClient;
+  #isBusy = false;
+
+  constructor(runtime: Runtime, client: RemotingClient) {
+    this.#runtime = runtime;
+    this.#client = client;
+  }
+
+  check(links: Iterable<NameServerLink>): void {
+    const byRemote = Map.groupBy(links, ({ address }) => {
+      const remote = this.#client.findRemote(address);
+      return remote && formatAddress(remote);
+    });
+    const shared = [...byRemote].filter(([remote, { length }]) => remote && length > 1);
+    if (this.#isBusy || shared.length === 0) return;
+    this.#isBusy = true;
+    const leaving = this.#leave(shared).finally(() => (this.#isBusy = false));
+    this.#runtime.internalErrors.watch('look up the name servers', leaving);
+  }
+
+  async #leave(shared: readonly [string | undefined, NameServerLink[]][]): Promise<void> {
+    for (const [remote, links] of shared) {
+      for (const { address } of links) {
+        const hosts = await this.#runtime.network.lookUp?.(address.host).catch(withoutAnswer);
+        const hasMoved = hosts?.every((host) => formatAddress({ ...address, host }) !== remote);
+        if (hasMoved !== true) continue;
+        this.#client.disconnect(address);
+        // Register again: a name server drops a broker when the broker's connection closes.
+        for (const link of links) link.refresh();
+      }
+    }
+  }
+}
+
+function withoutAnswer(error: unknown): undefined {
+  if (!(error instanceof NetworkError)) throw error;
 }

@@ -1,4 +1,7 @@
-/** What a broker without authentication still checks, because proxies rely on its users. */
+/**
+ * What a broker without authentication still checks, because proxies rely on its users.
+ * Also who may copy the log.
+ */
 import { hasRole, type RemotingGuard } from '../../../network/access/mod.ts';
 import type { ServerParts } from '../../../network/remoting/mod.ts';
 import {
@@ -10,7 +13,6 @@ import {
 } from '../../../protocol/mod.ts';
 import { namesInitialUser } from '../../../runtime/config/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
-import { logAccessOf } from './log-access.ts';
 import type { Users } from './users.ts';
 
 type Check = NonNullable<ServerParts['access']>;
@@ -52,4 +54,16 @@ export function openAccess(config: BrokerConfig, users: Users, guard: RemotingGu
 function readsLog(code: number, isReplica: boolean): boolean {
   if (code === VIEW_MESSAGE_BY_ID.code) return isReplica;
   return code === PREPARE_REPLICA.code || code === COPY_LOG_RECORD.code;
+}
+
+/** `tolerated`: they would be refused without `accessLogOnly`. `replicationPortOpen` overrides all. */
+type LogAccess = 'open' | 'tolerated' | 'closed';
+
+/** Decides whether callers that are not brokers may copy the log, which holds the users' passwords. */
+export function logAccessOf(config: BrokerConfig, users: Users): LogAccess {
+  const isGuarded = config.authenticationEnabled || users.hasServerUser || namesInitialUser(config);
+  if (!isGuarded) return 'open';
+  // The log may still have the password of a deleted user.
+  const hasPasswords = users.stored.size > 0 || users.tables.deletedUsers.entries.size > 0;
+  return config.accessLogOnly && !hasPasswords ? 'tolerated' : 'closed';
 }

@@ -1,5 +1,6 @@
 /** How users, tenants and what belongs to them are stored: in one file, and as five tables of the journal. */
 import { type TableChange, type UserTable, userTable } from '../../../protocol/bodies/mod.ts';
+import type { Runtime } from '../../../runtime/mod.ts';
 import type { Declaration, Table } from '../../storing/journal/tables.ts';
 import { userLines } from '../../tables/files/line-formats.ts';
 import type { TableCodec } from '../../tables/files/metadata-file.ts';
@@ -47,4 +48,23 @@ function inJournal<V>(users: Users, table: UsersTable<V>): Table<V> {
       if (table.set(key, value)) for (const run of users.journalListeners) run();
     },
   };
+}
+
+/**
+ * Warns about RocketMQ's users and rules. They are in RocksDB, which Gantry cannot read.
+ * Starting is safe, because a broker with authentication refuses unknown users.
+ */
+export function warnOfJavaUsers({ disk, log }: Runtime, storeFolder: string, users: Users): void {
+  const path = `${storeFolder}/config/users`;
+  if (!disk.exists(`${path}/CURRENT`)) return;
+  if (users.passwords.keys.path !== '') {
+    const remedy = 'Remove this folder when its users are imported';
+    log.warn('The passwords that RocketMQ has stored are not encrypted', { path, remedy });
+  }
+  if (users.stored.size > 0) return;
+  log.warn('The store has users in RocksDB, which this broker cannot read', {
+    path,
+    remedy:
+      'Run `gantry admin user export` while RocketMQ runs on this store, and `gantry admin user import` while this broker does',
+  });
 }

@@ -10,10 +10,13 @@ import {
   type DecodedRecord,
   Failure,
   HALF_TOPIC,
+  IDEMPOTENT_TOPIC_FIELD,
+  IN_DOUBT_FIELD,
   isDerivedTopic,
   PROPERTY,
   type Properties,
   parseProperties,
+  type WireFields,
 } from '../../../protocol/mod.ts';
 import type { Clock } from '../../../runtime/mod.ts';
 import type {
@@ -165,4 +168,17 @@ function isSame(record: DecodedRecord, message: SentMessage, topic: Topic): bool
 /** A message's light queues. Uses the lite topic if set: its queue is added only when storing. */
 function lightQueuesOf(properties: Properties): string | undefined {
   return properties.get(PROPERTY.LITE_TOPIC) ?? properties.get(PROPERTY.INNER_MULTI_DISPATCH);
+}
+
+/**
+ * A producer does not know which topics are idempotent. It marks a repeat that another broker group may
+ * have stored, and this group sends it back there if the topic promises one copy.
+ */
+export function requireNoForeignRepeat({ isIdempotent, name }: Topic, fields: WireFields): void {
+  if (!isIdempotent || fields[IN_DOUBT_FIELD] === undefined) return;
+  throw new Failure(
+    'NotLeaderForQueue',
+    `Cannot store the message: topic ${name} is idempotent, and another broker group may have it`,
+    { fields: { [IDEMPOTENT_TOPIC_FIELD]: 'true' } },
+  );
 }

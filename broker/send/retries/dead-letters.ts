@@ -13,7 +13,7 @@ import {
 import type { BrokerMeter } from '../../metrics.ts';
 import { FAQ } from '../../storing/append-failures.ts';
 import type { SubscriptionGroups } from '../../tables/groups/subscription-groups.ts';
-import { createForGroup } from '../../tables/topics/auto-create.ts';
+import { createForGroup } from '../../tables/topics/automatic-topics.ts';
 import type { Topic } from '../../tables/topics/topic.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
 

@@ -3,9 +3,11 @@
  * the group's retry topic after a delay that grows with each attempt. After the last attempt it
  * goes to the group's dead letters. The consumer then continues as if it had consumed the message.
  */
-
 import type { Answer, Handlers, Request } from '../../../network/remoting/mod.ts';
-import type { SubscriptionGroupConfig } from '../../../protocol/bodies/mod.ts';
+import {
+  DEFAULT_EXPONENTIAL_RETRIES,
+  type SubscriptionGroupConfig,
+} from '../../../protocol/bodies/mod.ts';
 import {
   type brokerRequests,
   type DecodedRecord,
@@ -39,12 +41,11 @@ import { findNamedMessage, storeFitted } from '../../storing/store-message.ts';
 import type { Target } from '../../storing/waiting.ts';
 import type { SavedTables } from '../../tables/files/metadata.ts';
 import type { SubscriptionGroups } from '../../tables/groups/subscription-groups.ts';
-import { createForGroup } from '../../tables/topics/auto-create.ts';
+import { createForGroup } from '../../tables/topics/automatic-topics.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
 import type { DelayTopic } from '../delays/delay-topic.ts';
 import type { TimerTopic } from '../timers/timer-topic.ts';
 import { countDeadLetter, deadLettersOf, requireGroup, retriesMax } from './dead-letters.ts';
-import { retryDelayMs } from './retry-policy.ts';
 
 type Table = typeof brokerRequests;
 type Name = 'CONSUMER_SEND_MSG_BACK';
@@ -307,4 +308,21 @@ function propertiesOf(
     properties.set(PROPERTY.ORIGIN_UNCHECKED, 'true');
   }
   return properties.set(PROPERTY.RETRY_TOPIC, from);
+}
+
+type RetryPolicy = SubscriptionGroupConfig['groupRetryPolicy'];
+
+/**
+ * The delay before the next retry, after `retries` retries, as gRPC clients read the group's policy.
+ * Undefined if the policy has no delays.
+ */
+function retryDelayMs(policy: RetryPolicy, retries: number): number | undefined {
+  const done = Math.max(0, retries);
+  if (policy.type === 'EXPONENTIAL') {
+    const { initial, max, multiplier } =
+      policy.exponentialRetryPolicy ?? DEFAULT_EXPONENTIAL_RETRIES;
+    return initial <= 0 ? 0 : Math.min(max, initial * Math.max(1, multiplier) ** done);
+  }
+  const delaysMs = policy.customizedRetryPolicy?.next ?? [];
+  return delaysMs[done] ?? delaysMs.at(-1);
 }

@@ -10,9 +10,17 @@
  * so that their request is not answered as successful.
  */
 import type { ConsumerOffsetTable } from '../../../protocol/bodies/mod.ts';
-import { assert, type DiskError, type Runtime, sleep, type Timer } from '../../../runtime/mod.ts';
+import {
+  assert,
+  type Disk,
+  DiskError,
+  type Runtime,
+  readText,
+  replaceFile,
+  sleep,
+  type Timer,
+} from '../../../runtime/mod.ts';
 import { StoreError } from '../../../store/mod.ts';
-import { DamageNote } from './damage-note.ts';
 import { type Line, LinedFile, type LineFormat, type Versioned } from './lined-file.ts';
 import { MetadataFile, type TableCodec } from './metadata-file.ts';
 import { type Saved, type SavedFile, TableFile } from './table-file.ts';
@@ -283,6 +291,46 @@ export class Metadata {
     for (const { resolve, reject } of waiting) {
       if (failed === undefined) resolve();
       else reject(failed);
+    }
+  }
+}
+
+/**
+ * The file `gantry-damage`, beside `config/`, lists the damaged metadata files that kept the broker
+ * from starting. Somebody may replace a damaged file with an old copy. Without this list, the broker
+ * could not tell that the copy may be outdated.
+ */
+class DamageNote {
+  readonly #disk: Disk;
+  readonly #path: string;
+  #text: string;
+
+  constructor(disk: Disk, configFolder: string) {
+    this.#disk = disk;
+    this.#path = `${configFolder.slice(0, configFolder.lastIndexOf('/'))}/gantry-damage`;
+    this.#text = readText(disk, this.#path);
+  }
+
+  /** Whether the file with this name was damaged. If no name is given, whether any file was. */
+  has(name = ''): boolean {
+    return this.#text.includes(`${name}\n`);
+  }
+
+  note(path: string): void {
+    if (!this.has(path)) this.#save(`${this.#text}${path}\n`);
+  }
+
+  forget(): void {
+    if (this.has()) this.#save('');
+  }
+
+  #save(text: string): void {
+    try {
+      replaceFile(this.#disk, this.#path, text);
+      this.#text = text;
+    } catch (error) {
+      // Ignore the failed write. The damaged file is the error to report; an extra repair is harmless.
+      if (!(error instanceof DiskError)) throw error;
     }
   }
 }

@@ -3,8 +3,7 @@
  * is never refused in a topic that it already reads. If set, `consumerGroupsMax` replaces this limit.
  */
 import { Failure, halvesOf, isRetryTopic } from '../../../protocol/mod.ts';
-import { HEAP_IS_FULL } from '../files/heap-guard.ts';
-import type { RequireShare, TableLimitParts } from '../files/table-limit.ts';
+import { HEAP_IS_FULL, type RequireShare, type TableLimitParts } from '../files/table-limit.ts';
 import type { ConsumerOffsets } from './consumer-offsets.ts';
 
 /** Memory per offset, including garbage. The POP state of a queue counts as one more offset. */

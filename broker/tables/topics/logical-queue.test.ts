@@ -5,6 +5,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { responseCodes } from '../../../protocol/mod.ts';
+import { logicalResult, type PullResult } from '../../consume/static-topics/pull-result.ts';
 import {
   committedOffset,
   maxOffset,
@@ -12,8 +13,7 @@ import {
   offsetFrom,
   offsetUntil,
   type PhysicalQueues,
-} from '../../consume/static-topics/logical-offsets.ts';
-import { logicalResult, type PullResult } from '../../consume/static-topics/pull-result.ts';
+} from '../../consume/static-topics/queue-requests.ts';
 import {
   logicalOffset,
   newestPart,

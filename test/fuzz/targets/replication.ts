@@ -1,7 +1,7 @@
 /** Both replication protocols, in both directions. What a master sends goes into a real store. */
 import { commonEnd } from '../../../broker/replication/epochs.ts';
+import { ReceivedLog } from '../../../broker/replication/master-link.ts';
 import { encodeHello, encodeHistory, Protocol } from '../../../broker/replication/protocols.ts';
-import { ReceivedLog } from '../../../broker/replication/received-log.ts';
 import { blankRecord } from '../../../protocol/messages/record.ts';
 import { StoreError } from '../../../store/mod.ts';
 import { DrivenStore } from '../../stores/driven-store.ts';

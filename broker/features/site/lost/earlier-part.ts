@@ -13,8 +13,7 @@ import type { TailPage } from '../../../../store/mod.ts';
 import type { TierCatalog } from '../../tier/catalog.ts';
 import { countInOrder, type ReadHistory, readInOrder } from '../../tier/log-order.ts';
 import { UnusableObject } from '../../tier/packs.ts';
-import { type EarlierSource, findLastStoreMs } from './earlier-source.ts';
-import { splitValues } from './kept-values.ts';
+import { type EarlierSource, findLastStoreMs, splitValues } from './earlier-source.ts';
 
 /** How much of a file is skipped if its index cannot be read there. */
 const SKIPPED_BYTES = 256 * 1024;

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { ReceivedLog } from './received-log.ts';
+import { ReceivedLog } from './master-link.ts';
 
 /** Takes whole records, each with its size in front; does not take any now and then. */
 class FakeStore {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ByConnection } from './by-connection.ts';
+import { ByConnection } from './reader-checks.ts';
 
 test('when it is full, closed connections lose their entries first, and then the largest', () => {
   const table = new ByConnection<number>(4);

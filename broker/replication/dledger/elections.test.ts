@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { loadConfig } from '../../../runtime/config/mod.ts';
 import { Simulation } from '../../../test/simulation/mod.ts';
 import { brokerSchema } from '../../config.ts';
-import { VoteFile } from './vote-file.ts';
+import { VoteFile } from './elections.ts';
 
 const { config } = loadConfig(brokerSchema, {
   host: { name: 'a', address: '10.0.0.1', homeFolder: '/data', environment: {} },

@@ -1,6 +1,6 @@
-/** Loads the configuration of a role from its file, its command line and this machine. */
+/** Loads the configuration of a role from its file, its command line and this machine's addresses. */
 import { readFileSync } from 'node:fs';
-import { homedir, hostname, networkInterfaces } from 'node:os';
+import { homedir, hostname, type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
 import { resolve } from 'node:path';
 import { CommandError } from '../runtime/command/mod.ts';
 import {
@@ -11,7 +11,6 @@ import {
   type Schema,
   type Sources,
 } from '../runtime/config/mod.ts';
-import { anyAddress, ownAddress } from './own-address.ts';
 
 export interface RoleSources extends Pick<Sources, 'inherited' | 'isFromScript' | 'isSkipped'> {
   readonly file?: string | undefined;
@@ -61,4 +60,33 @@ export function workingFolder(): string {
     // Fall back to the home folder if the working folder has been removed.
     return homedir();
   }
+}
+
+const LOOPBACK = '127.0.0.1';
+/** `fe80::/10`: valid on one link only, and useless without the name of the interface. */
+const LINK_LOCAL = /^fe[89ab]/i;
+
+type Interface = Pick<NetworkInterfaceInfo, 'address' | 'family' | 'internal'>;
+type Interfaces = Readonly<Record<string, readonly Interface[] | undefined>>;
+
+/** The address to listen on. `::` also accepts IPv4, but is refused if the machine has no IPv6. */
+export function anyAddress(interfaces: Interfaces): string {
+  const hasIpv6 = Object.values(interfaces).some((addresses) =>
+    addresses?.some(({ family }) => family === 'IPv6'),
+  );
+  return hasIpv6 ? '::' : '0.0.0.0';
+}
+
+/**
+ * The address to advertise: preferably IPv4, which every RocketMQ client can reach, then IPv6, then
+ * the loopback address.
+ */
+export function ownAddress(interfaces: Interfaces): string {
+  const reachable = Object.values(interfaces)
+    .flatMap((addresses) => addresses ?? [])
+    .filter(({ address, internal }) => !internal && !LINK_LOCAL.test(address));
+  const found =
+    reachable.find(({ family }) => family === 'IPv4') ??
+    reachable.find(({ family }) => family === 'IPv6');
+  return found?.address ?? LOOPBACK;
 }

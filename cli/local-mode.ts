@@ -12,7 +12,6 @@ import {
 } from '../runtime/config/mod.ts';
 import { formatAddress, type Runtime } from '../runtime/mod.ts';
 import { configuration, workingFolder } from './configuration.ts';
-import { findAccessProblems } from './local-access.ts';
 import { requireUsualFile } from './missed-files.ts';
 import { type RoleArguments, type RoleDefinition, type RunningRole, runRole } from './role.ts';
 
@@ -150,4 +149,21 @@ function combine(broker: RunningRole, proxy: RunningRole): RunningRole {
       await broker.close();
     },
   };
+}
+
+const SWITCHES = ['authenticationEnabled', 'authorizationEnabled'] as const;
+
+/**
+ * Checks that a broker and a proxy in one process use the same access control.
+ *
+ * `proxy` is the proxy's configuration with the settings that it takes from the broker.
+ */
+export function findAccessProblems(broker: BrokerConfig, proxy: ProxyConfig): string[] {
+  return [
+    ...(proxySchema.check?.(proxy) ?? []),
+    ...SWITCHES.filter((key) => proxy[key] === true && broker[key] !== true).map(
+      (key) =>
+        `${key} is "true" only for the proxy, so the broker's port is open: expected it and the users in the broker's file, which holds for both`,
+    ),
+  ];
 }

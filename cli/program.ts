@@ -1,12 +1,18 @@
 /** The commands of `gantry`. The code of a command is loaded only when it runs. */
 import { Command, Option, type ParseOptionsResult } from 'commander';
-import { DEFAULT_NAME_SERVER, DEFAULT_STATE, ownVersion, PLUGIN } from '../runtime/command/mod.ts';
+import {
+  calledAs,
+  DEFAULT_NAME_SERVER,
+  DEFAULT_STATE,
+  ownVersion,
+  PLUGIN,
+} from '../runtime/command/mod.ts';
+import { findNearest, withoutPasswords } from '../runtime/config/mod.ts';
 import { addAdmin } from './admin/admin-command.ts';
 import type { CommandTable } from './admin/command-table.ts';
 import { addBackups } from './backup-commands.ts';
 import { addKubernetes, KUBERNETES_DOC } from './kubernetes/commands.ts';
 import { addMigrate } from './migrate/commands.ts';
-import { explainUsageErrors } from './usage-errors.ts';
 
 const nameOption = (neededWhen = 'there are several') =>
   new Option('--name <cluster>', `the local cluster; needed when ${neededWhen}`);
@@ -223,4 +229,39 @@ function addStores(gantry: Command): void {
     .command('keygen')
     .description('print a new key for stored passwords and backups, as a line of a key file')
     .action(async () => (await import('./commands/backup.ts')).printKey());
+}
+
+/** Formats errors in a command line like all other errors, and points to the matching help. */
+function explainUsageErrors(command: Command, words: readonly string[] = []): void {
+  const typed = [calledAs(), ...words].join(' ');
+  const what = command.commands.length > 0 ? 'shows all commands' : 'says what it takes';
+  command
+    .showHelpAfterError(`(${typed} --help ${what})`)
+    // Turn off Commander's suggestions, which are often far off. `suggestion` replaces them.
+    .showSuggestionAfterError(false)
+    .configureOutput({
+      outputError: (text, write) => write(explained(text, command)),
+    });
+  for (const below of command.commands) explainUsageErrors(below, [...words, below.name()]);
+}
+
+function explained(text: string, command: Command): string {
+  return text
+    .replace(/(?<=unknown option ').*(?=')/, withoutPasswords)
+    .replace(/^error: /, 'gantry: ')
+    .trimEnd()
+    .concat(suggestion(text, command), '\n');
+}
+
+function suggestion(text: string, command: Command): string {
+  const [, kind, word = ''] = /unknown (command|option) '([^']+)'/.exec(text) ?? [];
+  const names =
+    kind === 'option'
+      ? command.options.flatMap(({ long }) => long ?? [])
+      : command
+          .createHelp()
+          .visibleCommands(command)
+          .map((below) => below.name());
+  const nearest = kind === undefined ? undefined : findNearest(word, names);
+  return nearest === undefined ? '' : ` (did you mean ${nearest}?)`;
 }

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { describeGroup } from '../cli/admin/groups.ts';
-import { listMessages } from '../cli/admin/messages/list.ts';
+import { listMessages } from '../cli/admin/messages/commands.ts';
 import { type Credentials, nameServerRequests, responseCodes } from '../protocol/mod.ts';
 import { ADMIN } from './cluster/spec.ts';
 import { type ClosedCluster, withClosedCluster } from './fakes/closed-cluster.ts';

@@ -2,22 +2,29 @@
 import { readFileSync } from 'node:fs';
 import { isTopicMissing } from '../../admin/mod.ts';
 import { withCredentials, withTls } from '../../client/mod.ts';
-import { clustersOf, type Security } from '../../local/mod.ts';
+import { clustersOf, findSupervisor, type Security, type StateFolder } from '../../local/mod.ts';
 import { CommandError, calledAs, explain } from '../../runtime/command/mod.ts';
 import {
+  type Clock,
   type Facts,
   type Log,
   type Runtime,
   requireAsciiValues,
+  sleep,
   type Timer,
 } from '../../runtime/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { localSecurity, securityIn } from '../connect-as.ts';
 import { type OutputForm, Progress, print } from '../output.ts';
-import { doubtNotFound, explained, findAbsence, findNearTopic } from './error-advice.ts';
+import {
+  doubtNotFound,
+  explained,
+  findAbsence,
+  findNearTopic,
+  type TargetCluster,
+} from './error-advice.ts';
 import type { Invocation } from './invocation.ts';
 import { chooseNameServers, type NameServerOptions } from './name-server-choice.ts';
-import { untilStarted } from './starting-pods.ts';
 import { PERIOD_MS, type Screen, watch } from './watching.ts';
 
 export interface ConnectionOptions extends NameServerOptions {
@@ -206,4 +213,49 @@ function noteLog(note: (text: string) => void, above: Facts = {}): Log {
     error: line,
     with: (facts) => noteLog(note, { ...above, ...facts }),
   };
+}
+
+const WAIT_MAX_MS = 3000;
+const POLL_MS = 50;
+
+interface WaitOptions {
+  readonly clock: Clock;
+  readonly wait: (text: string) => void;
+  /** Lists the pods that are starting. By default, asks the supervisors of the target cluster. */
+  readonly starting?: () => Promise<readonly string[]>;
+}
+
+/**
+ * Waits briefly for the starting pods of a local cluster, so that a command does not fail right after a
+ * pod was killed or started.
+ */
+export async function untilStarted(
+  target: TargetCluster,
+  { clock, wait, starting = () => startingPods(target) }: WaitOptions,
+): Promise<void> {
+  const untilMs = clock.monotonicMs() + WAIT_MAX_MS;
+  for (;;) {
+    const pods = await starting();
+    if (pods.length === 0 || clock.monotonicMs() >= untilMs) return;
+    wait(`Waiting for ${pods.join(', ')}`);
+    await sleep(clock, POLL_MS);
+  }
+}
+
+async function startingPods({ addresses, state }: TargetCluster): Promise<string[]> {
+  const clusters = clustersOf(state).filter((folder) => {
+    return folder.findDesired()?.nameServers.some((address) => addresses.includes(address));
+  });
+  return (await Promise.all(clusters.map(startingPodsOf))).flat();
+}
+
+async function startingPodsOf(folder: StateFolder): Promise<string[]> {
+  try {
+    const status = await (await findSupervisor(folder))?.ask({ want: 'status' });
+    return (status?.pods ?? []).filter((pod) => pod.state === 'starting').map(({ name }) => name);
+  } catch (error) {
+    // Ignore a cluster that is going down, because the command itself will notice that.
+    if (error instanceof CommandError) return [];
+    throw error;
+  }
 }

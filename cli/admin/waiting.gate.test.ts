@@ -9,7 +9,7 @@ import { NAME_SERVER } from '../../test/simulation/clusters/specs.ts';
 import { changeConfig } from './brokers.ts';
 import { countDelayed, listDelayed } from './delayed.ts';
 import { doctor } from './doctor.ts';
-import { listMessages } from './messages/list.ts';
+import { listMessages } from './messages/commands.ts';
 import {
   askProducers,
   countTransactions,

@@ -1,5 +1,4 @@
 /** `gantry up`: starts a cluster from a manifest and suggests what to try next. */
-
 import { readFileSync } from 'node:fs';
 import {
   type ClusterStatus,
@@ -22,8 +21,10 @@ import {
 } from '../../local/planning/mod.ts';
 import {
   CommandError,
+  DEFAULT_NAME_SERVER,
   type ExitName,
   exitCodes,
+  hint,
   ownFile,
   PAGE_FOLDER,
   QUICKSTART,
@@ -32,7 +33,6 @@ import { type Address, decodeFile, parseAddress } from '../../runtime/mod.ts';
 import { readBytes } from '../configuration.ts';
 import { localSecurity } from '../connect-as.ts';
 import { Progress, print } from '../output.ts';
-import { nextSteps } from './next-steps.ts';
 import { printStatus } from './status.ts';
 
 export interface UpOptions {
@@ -196,4 +196,51 @@ function secondsOf(text: string): number {
   const seconds = Number(text);
   if (seconds > 0 && seconds <= 86_400) return seconds;
   throw new CommandError('Usage', `--timeout is "${text}", expected seconds, more than 0`);
+}
+
+export interface UpArguments {
+  readonly file?: string | undefined;
+  readonly name?: string | undefined;
+  readonly state: string;
+  /** If there are two sites, the name by which other commands know this site. */
+  readonly site?: string | undefined;
+}
+
+/** Suggests what to try with a new cluster. Each step can be pasted into a shell. */
+export function nextSteps(
+  { nameServers, pods }: Pick<ClusterStatus, 'nameServers' | 'pods'>,
+  { file, site, ...given }: UpArguments,
+  hasTls?: boolean,
+): string {
+  const cluster = { ...given, name: site ?? given.name };
+  const [nameServer = ''] = nameServers;
+  const nameServerOption = nameServer === DEFAULT_NAME_SERVER ? '' : ` --nameserver ${nameServer}`;
+  const fileOption = file === undefined ? '' : ` -f ${file}`;
+  const found = pods.find(({ master }) => master) ?? pods.find(({ role }) => role === 'broker');
+  const broker = found?.name;
+  const stopped = pods.find(({ state }) => state === 'stopped')?.name;
+  const proxies = pods.filter(({ role }) => role === 'proxy').map(({ address }) => address);
+  const steps: (readonly [string, string])[] = [
+    ...pods
+      .filter(({ role }) => role === 'dashboard')
+      .map(({ address }) => ['dashboard', `http://${address}/`] as const),
+    ['send', hint(`admin send -n ${nameServer} --topic Hello --body hi`)],
+    ['consume', hint(`admin consume -n ${nameServer} --topic Hello`)],
+    ...(proxies.length === 0 ? [] : [['gRPC endpoints', proxies.join(' or ')] as const]),
+    ['from Java', `producer.setNamesrvAddr("${nameServers.join(';')}");`],
+    ...metricsSteps(found ?? pods[0], hasTls),
+    ...(broker === undefined ? [] : [['try a failure', hint(`kill ${broker}`, cluster)] as const]),
+    ...(stopped === undefined
+      ? []
+      : [['start what is stopped', hint(`start ${stopped}`, cluster)] as const]),
+    ['stop, keeping the data', hint('down', cluster)],
+    ['start again', hint(`up${fileOption}${nameServerOption}`, given)],
+  ];
+  const width = Math.max(...steps.map(([what]) => what.length));
+  return steps.map(([what, how]) => `${what.padEnd(width)}  ${how}`).join('\n');
+}
+
+function metricsSteps(pod: ClusterStatus['pods'][number] | undefined, hasTls = false) {
+  const start = hasTls ? 'curl --insecure https' : 'curl http';
+  return pod === undefined ? [] : [['metrics', `${start}://${pod.management}/metrics`] as const];
 }

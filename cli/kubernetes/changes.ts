@@ -1,5 +1,6 @@
 /** `kubectl gantry restart`, `pause`, `resume` and `drain`: changes that the operator carries out. */
 
+import { setTimeout as sleep } from 'node:timers/promises';
 import { annotations } from '../../manifest/mod.ts';
 import { CommandError } from '../../runtime/command/mod.ts';
 import { requireConsent } from '../admin/consent.ts';
@@ -17,9 +18,9 @@ import {
   type SetState,
   scaling,
   setStorageVersion,
+  type WorkProgress,
 } from '../kubectl/mod.ts';
-import { print } from '../output.ts';
-import { type WaitOptions, waitUntilDone } from './waiting.ts';
+import { Progress, print } from '../output.ts';
 
 export async function restart(kubectl: Kubectl, name: string, options: WaitOptions): Promise<void> {
   const live = await requireCluster(kubectl, name);
@@ -134,4 +135,49 @@ export async function storeAs(kubectl: Kubectl, version: string): Promise<void> 
     print(`${crd}: ${count} stored as ${version}`);
   });
   print(`If Helm installs the CRDs, set its value crds.storageVersion=${version}.`);
+}
+
+interface WaitOptions {
+  readonly wait?: boolean | undefined;
+  /** The longest time to wait, in milliseconds. The default is no limit. */
+  readonly timeout?: number | undefined;
+}
+
+const PERIOD_MS = 2_000;
+
+/** Waits for work of the operator, and shows its progress. */
+export async function waitUntilDone(
+  poll: () => Promise<WorkProgress>,
+  { timeout: timeoutMs = Number.POSITIVE_INFINITY }: WaitOptions,
+  periodMs = PERIOD_MS,
+): Promise<void> {
+  const progress = new Progress();
+  const startMs = performance.now();
+  let shown: string | undefined;
+  try {
+    for (;;) {
+      const { isDone, text } = await pollTolerantly(poll);
+      if (text !== shown) progress.line(text);
+      shown = text;
+      if (isDone) return;
+      if (performance.now() - startMs >= timeoutMs) {
+        const message = `Not done after ${timeoutMs / 1000} s; the operator goes on with it`;
+        throw new CommandError('NotReady', message);
+      }
+      progress.wait('Waiting');
+      await sleep(periodMs);
+    }
+  } finally {
+    progress.end();
+  }
+}
+
+/** A short outage of the API server does not end the wait. */
+async function pollTolerantly(poll: () => Promise<WorkProgress>): Promise<WorkProgress> {
+  try {
+    return await poll();
+  } catch (error) {
+    if (!(error instanceof CommandError) || error.exit !== 'Unreachable') throw error;
+    return { isDone: false, text: `${error.message}\nTrying again` };
+  }
 }

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { expect, test } from 'vitest';
 import { health } from '../commands/health.ts';
 import { findHealthCheck } from './health-checks.ts';
-import { commandOf } from './shell-line.ts';
+import { commandOf } from './script-line.ts';
 
 async function listen() {
   const server = createServer((_, answer) => answer.writeHead(503).end('it has no name server'));

@@ -1,8 +1,7 @@
 /** Runs a command that was written for RocketMQ's image or for its folder `bin`. */
 import { basename } from 'node:path';
 import type { RoleLine } from '../role-line.ts';
-import { readScriptLine, SCRIPT_NAMES } from './script-line.ts';
-import { commandOf } from './shell-line.ts';
+import { commandOf, readScriptLine, SCRIPT_NAMES } from './script-line.ts';
 import { enterSurroundings } from './surroundings.ts';
 
 interface Program {

@@ -5,15 +5,18 @@
  * In RocketMQ's image, the home folder is `/home/rocketmq`, and commands run in its subfolder
  * `rocketmq-<version>/bin`. Our image has no such release folder, but users may mount files into one.
  */
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, globSync, readdirSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import { WORKING_FOLDER } from '../configuration.ts';
-import type { UsualFiles } from '../missed-files.ts';
+import type { UsualFiles, UsualName } from '../missed-files.ts';
 import type { RoleLine } from '../role-line.ts';
-import { javaProperties, PROXY_FILE, requirePropertiesOfScript } from './java-properties.ts';
-import { findMisplaced } from './misplaced-files.ts';
+import {
+  javaProperties,
+  PROXY_FILE,
+  requirePropertiesOfScript,
+  tlsAssignments,
+} from './java-properties.ts';
 import type { ScriptLine } from './script-line.ts';
-import { tlsAssignments } from './tls-properties.ts';
 
 /** Our image sets this variable to the home folder of RocketMQ's image. */
 export const SCRIPT_HOME = 'GANTRY_SCRIPT_HOME';
@@ -127,4 +130,31 @@ function optionsOf(role: string, properties: ReadonlyMap<string, string>): strin
     const value = properties.get(property);
     return value === undefined ? [] : `${key}=${value}`;
   });
+}
+
+const PATTERNS: Readonly<Record<UsualName, string>> = {
+  'rmq-proxy.json': '*[pP]roxy*.json',
+  'broker.conf': '*[bB]roker*.{conf,properties}',
+};
+/** Where other images and guides keep RocketMQ. The image itself has none of these folders. */
+const OTHER_HOMES = '/{,etc/,opt/,usr/local/}rocketmq*';
+
+interface Mounts {
+  /** The home folder of RocketMQ's image. */
+  readonly home: string;
+  readonly currentFolder: string;
+  /** The folders from which settings are read. */
+  readonly read: readonly string[];
+}
+
+/**
+ * Finds settings that are mounted into our image at a path where no server reads them.
+ *
+ * A file that looks like `name`, or else a folder `conf` from which nothing is read.
+ */
+function findMisplaced(name: UsualName, { currentFolder, home, read }: Mounts) {
+  const near = ['', currentFolder, home, `${home}/rocketmq*`, `${home}/rocketmq*/bin`, OTHER_HOMES];
+  const folders = globSync(near.map((folder) => `${folder}/conf`));
+  const files = globSync([...near, ...folders, ...read].map((one) => `${one}/${PATTERNS[name]}`));
+  return files.sort()[0] ?? folders.sort().find((folder) => !read.includes(folder));
 }

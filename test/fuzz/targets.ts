@@ -165,7 +165,7 @@ export const targets: Readonly<Record<string, Target>> = {
       'manifest/schema/',
       'manifest/fields/',
       'manifest/kinds/',
-      'cli/admin/users/user-file.ts',
+      'cli/admin/users/take-over.ts',
       'cli/migrate/plan/apache-operator.ts',
     ],
   },

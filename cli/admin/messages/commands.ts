@@ -1,4 +1,9 @@
 /** The commands for messages: to send, consume and find them. */
+import * as admin from '../../../admin/mod.ts';
+import type { StartFrom } from '../../../client/mod.ts';
+import { CommandError } from '../../../runtime/command/mod.ts';
+import { showText } from '../../../runtime/mod.ts';
+import { DEFAULT_ROWS, jsonText, rowsText } from '../../table.ts';
 import {
   assignment,
   delayArgument,
@@ -18,9 +23,11 @@ import {
   option,
   word,
 } from '../command-table.ts';
+import { withConnection } from '../connection.ts';
+import type { Invocation } from '../invocation.ts';
+import { showTime } from '../times.ts';
 import { consume } from './consume.ts';
-import { listMessages } from './list.ts';
-import { redeliverMessage } from './redeliver.ts';
+import { messageColumns, messageForm } from './message-form.ts';
 import { queryMessages, viewMessage } from './search.ts';
 import { readBody, send } from './send.ts';
 import { traceMessage } from './trace.ts';
@@ -180,3 +187,52 @@ export const messageCommands: CommandTable = {
     run: (it, { id: name, ...options }) => traceMessage(it, name, options),
   }),
 };
+
+interface ListOptions extends Omit<admin.MessageRange, 'from' | 'count'> {
+  /** Where the list starts; at most one of `from` and `offset` is set. */
+  readonly from?: StartFrom | undefined;
+  readonly offset?: number | undefined;
+  readonly count?: number | undefined;
+}
+
+/** `gantry admin message list`. */
+export async function listMessages(
+  invocation: Invocation,
+  { topic, queue, from, offset, to, count = DEFAULT_ROWS }: ListOptions,
+): Promise<void> {
+  const { messages, hasMore, total } = await withConnection(invocation, (it) =>
+    admin.listMessages(it, { topic, queue, from: offset ?? from, to, count }),
+  );
+  if (messages.length === 0) {
+    const message = `Topic "${topic}" has no message there, and ${total} at other times and places`;
+    throw new CommandError('NotFound', message);
+  }
+  invocation.print(rowsText(invocation.form, messages.map(messageForm), messageColumns));
+  const last = messages.at(-1)?.storeTimestamp ?? 0;
+  if (hasMore) invocation.note(`There are more: --count, or --from "${showTime(last)}"`);
+}
+
+interface RedeliverOptions {
+  readonly group: string;
+  readonly member?: string | undefined;
+  readonly topic?: string | undefined;
+}
+
+/** `gantry admin message redeliver`. */
+async function redeliverMessage(
+  invocation: Invocation,
+  id: string,
+  { group, member, topic }: RedeliverOptions,
+): Promise<void> {
+  const outcome = await withConnection(invocation, async (it) => {
+    const [message] = await admin.requireMessages(it, { id, topic });
+    return admin.consumeNow(it, { group, clientId: member, message });
+  });
+  const { clientId, isSuccess, remark, result, spentMs } = outcome;
+  const who = `Member ${showText(clientId)}`;
+  if (invocation.form === 'json') invocation.print(jsonText(outcome));
+  else if (isSuccess) invocation.print(`${who} consumed the message in ${spentMs} ms`);
+  if (isSuccess) return;
+  const why = remark === null ? result : `${result}, ${showText(remark)}`;
+  throw new CommandError('Failed', `${who} did not consume the message: ${why}`);
+}

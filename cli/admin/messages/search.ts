@@ -1,12 +1,14 @@
 /** `gantry admin message view|query`. */
+
+import { isUtf8 } from 'node:buffer';
 import { writeFile } from 'node:fs/promises';
 import * as admin from '../../../admin/mod.ts';
 import type { PageQuery, ReceivedMessage } from '../../../client/mod.ts';
 import { CommandError } from '../../../runtime/command/mod.ts';
+import { showText } from '../../../runtime/mod.ts';
 import { jsonText, RowStream, rowsText, table } from '../../table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
-import { bodyText } from './body-text.ts';
 import { messageColumns, messageForm, messageLines } from './message-form.ts';
 
 export interface ViewOptions {
@@ -131,4 +133,49 @@ async function saveBody(
     throw new CommandError('Failed', `Cannot save the body in ${file}: ${why}`, { cause: error });
   }
   invocation.note(`The body is in ${file}: ${body.length} bytes`);
+}
+
+const CHARACTERS_MAX = 4000;
+const LINES_MAX = 60;
+const BYTES_MAX = 256;
+const LINE_BYTES = 16;
+
+/**
+ * Formats the body of a message for a terminal: text keeps its line breaks, anything else becomes a
+ * hex dump. Control characters are escaped. A long body is cut, and a last line says so.
+ */
+export function bodyText(body: Buffer): string {
+  return isText(body) ? textOf(body.toString()) : bytesOf(body);
+}
+
+function isText(body: Buffer): boolean {
+  return isUtf8(body) && !body.some((byte) => byte < 0x20 && !LAYOUT.has(byte));
+}
+
+const LAYOUT: ReadonlySet<number> = new Set([0x09, 0x0a, 0x0d]);
+
+function textOf(text: string): string {
+  const lines = text.slice(0, CHARACTERS_MAX).split(/\r?\n/);
+  const isCut = text.length > CHARACTERS_MAX || lines.length > LINES_MAX;
+  const end = isCut ? [`… cut, ${text.length} characters in all: --save FILE writes them`] : [];
+  return [...lines.slice(0, LINES_MAX).map(showLine), ...end].join('\n');
+}
+
+/** Escapes control characters, except tabs, which keep tables readable. */
+function showLine(line: string): string {
+  return line.split('\t').map(showText).join('\t');
+}
+
+function bytesOf(body: Buffer): string {
+  const lines = [];
+  for (let at = 0; at < Math.min(body.length, BYTES_MAX); at += LINE_BYTES) {
+    const part = body.subarray(at, at + LINE_BYTES);
+    const hex = (part.toString('hex').match(/../g) ?? []).join(' ').padEnd(LINE_BYTES * 3);
+    const letters = part.toString('latin1').replace(/[^ -~]/g, '.');
+    lines.push(`${at.toString(16).padStart(4, '0')}  ${hex} ${letters}`);
+  }
+  if (body.length > BYTES_MAX) {
+    lines.push(`… cut, ${body.length} bytes in all: --save FILE writes them`);
+  }
+  return lines.join('\n');
 }

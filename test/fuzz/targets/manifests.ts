@@ -1,7 +1,7 @@
 /** Manifests as files and as the objects that the operator gets, and the other files in YAML. */
 import { readFileSync } from 'node:fs';
 import { parseAllDocuments } from 'yaml';
-import { usersInFile } from '../../../cli/admin/users/user-file.ts';
+import { usersInFile } from '../../../cli/admin/users/take-over.ts';
 import { surveyResources } from '../../../cli/migrate/plan/apache-operator.ts';
 import { Survey } from '../../../cli/migrate/plan/survey.ts';
 import { keyChecks } from '../../../local/planning/role-files.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { brokerSchema } from '../broker/mod.ts';
 import { proxySchema } from '../proxy/mod.ts';
 import { loadConfig } from '../runtime/config/mod.ts';
-import { findAccessProblems } from './local-access.ts';
+import { findAccessProblems } from './local-mode.ts';
 
 const host = { name: 'h', address: '127.0.0.1', homeFolder: '/', environment: {} };
 const broker = loadConfig(brokerSchema, { host }).config;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { PodLine } from '../../local/mod.ts';
-import { nextSteps, type UpArguments } from './next-steps.ts';
+import { nextSteps, type UpArguments } from './up.ts';
 
 const pod = (name: string, role: string, state: PodLine['state']): PodLine => ({
   name,

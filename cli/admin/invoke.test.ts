@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { simulated } from '../../test/simulation/mod.ts';
-import { untilStarted } from './starting-pods.ts';
+import { untilStarted } from './invoke.ts';
 
 const asked = { addresses: ['127.0.0.1:9876'], state: '/there/is/none' };
 

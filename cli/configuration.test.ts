@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { anyAddress, ownAddress } from './own-address.ts';
+import { anyAddress, ownAddress } from './configuration.ts';
 
 const loopback = [
   { address: '127.0.0.1', family: 'IPv4', internal: true },

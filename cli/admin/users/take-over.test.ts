@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { usersInFile } from './user-file.ts';
+import { usersInFile } from './take-over.ts';
 
 const ACCOUNT = 'accounts:\n- accessKey: shop\n  secretKey: 12345678\n';
 const read = (text: string | Buffer) => usersInFile('acl.yml', Buffer.from(text));

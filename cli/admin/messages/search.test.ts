@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { bodyText } from './body-text.ts';
+import { bodyText } from './search.ts';
 
 test('no body moves the cursor, and none fills the terminal', async () => {
   const isLoose = /[^\P{Cc}\n\t]|[\p{Cf}\p{Zl}\p{Zp}]/u;

@@ -26,11 +26,10 @@ import { syncedBrokers, withProblem, withRefusals } from '../core/status.ts';
 import type { LiveTenant } from '../core/tenancy.ts';
 import { type Claim, findClaim } from './claim.ts';
 import { credentialsOf, type UserCredentials } from './credentials.ts';
-import { membershipOf, usersOn } from './membership.ts';
+import { keepingPassword, membershipOf, usersOn } from './membership.ts';
 import { withRevocation } from './revocation.ts';
 import { differences, settingsOf } from './settings.ts';
 import { findDoneRequest, noteStandby } from './standby.ts';
-import { keepingPassword } from './subjects.ts';
 
 const kind: EntityKind<WholeUser> = {
   noun: 'user',

@@ -18,8 +18,11 @@ import { clusterConditions, objectsNeedingAction } from '../cache/object-metrics
 import type { Change } from '../cache/store.ts';
 import { WatchedCaches, type WatchOptions } from '../cache/watched-caches.ts';
 import { LeadershipLostError } from '../errors.ts';
-import { EventLoopDelay } from '../leadership/event-loop-delay.ts';
-import { LeaderElection, type LeaseOptions } from '../leadership/leader-election.ts';
+import {
+  EventLoopDelay,
+  LeaderElection,
+  type LeaseOptions,
+} from '../leadership/leader-election.ts';
 import { canonicalJson } from '../objects/canonical-json.ts';
 import type { LabelSelector } from '../objects/label-selector.ts';
 import { type Key, type KubeObject, keyOf } from '../objects/object.ts';

@@ -7,7 +7,7 @@ import type {
   StatedCondition,
 } from '../../../manifest/mod.ts';
 import { isSilent } from '../core/unit.ts';
-import { checkedOf } from './check/report.ts';
+import { checkedOf } from './check/outcome.ts';
 import type { Group } from './group.ts';
 import { holdsMessages } from './groups.ts';
 import { findRefusal } from './restored-groups.ts';

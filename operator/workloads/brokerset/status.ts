@@ -8,7 +8,7 @@ import {
   type StatedCondition,
 } from '../../../manifest/mod.ts';
 import { timeText } from '../../kube/mod.ts';
-import { checkEvents } from '../backup/check/report.ts';
+import { checkEvents } from '../backup/check/outcome.ts';
 import { groupBackupStatus, setBackupStatus } from '../backup/set-status.ts';
 import type { Report } from '../core/events.ts';
 import { commonStatus, operationNote, recreateNote, stalledPhase } from '../core/status.ts';

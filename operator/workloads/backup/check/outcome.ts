@@ -1,6 +1,17 @@
-/** What the pod of a check has found. Only the command itself can call a backup damaged. Pure. */
-import { BACKUP_CHECK, type BackupCheck, CHECK_SECONDS_MAX } from '../../../../manifest/mod.ts';
+/**
+ * What the pod of a check has found, and the condition and the events that tell it. Only the command
+ * itself can call a backup damaged.
+ */
+import {
+  BACKUP_CHECK,
+  type BackupCheck,
+  type BrokerSetStatus,
+  CHECK_SECONDS_MAX,
+  type StatedCondition,
+} from '../../../../manifest/mod.ts';
+import type { Report } from '../../core/events.ts';
 import { type ContainerEnd, findCause, type LivePod, podFacts } from '../../core/pod-facts.ts';
+import type { Group } from '../group.ts';
 
 export type Outcome = Pick<BackupCheck, 'message' | 'result'>;
 
@@ -40,4 +51,41 @@ function whyStopped(pod: LivePod, nowMs: number): string | undefined {
     return `its pod did not start: ${findCause(podFacts(pod)) ?? 'see the events of the pod'}`;
   }
   return ageMs > CHECK_SECONDS_MAX * 1000 ? 'it did not end within a day' : undefined;
+}
+
+const RESULTS = {
+  Passed: { status: 'True', event: 'BackupChecked' },
+  Damaged: { status: 'False', event: 'BackupDamaged' },
+  NotRun: { status: 'Unknown', event: 'BackupNotChecked' },
+} as const;
+
+export function checkedOf({ name, backupCheck }: Group): StatedCondition<'BackupChecked'> {
+  const type = 'BackupChecked';
+  if (backupCheck === undefined) {
+    return { type, status: 'Unknown', reason: 'Pending', message: `${name} is not checked yet` };
+  }
+  const { result } = backupCheck;
+  const message =
+    result === 'Passed' ? 'every group has passed its last check' : show(name, backupCheck);
+  return { type, status: RESULTS[result].status, reason: result, message };
+}
+
+export function checkEvents(before: BrokerSetStatus | undefined, after: BrokerSetStatus): Report[] {
+  return (after.groupStatus ?? []).flatMap(({ name, backupCheck }) => {
+    const was = before?.groupStatus?.find((group) => group.name === name)?.backupCheck;
+    if (backupCheck === undefined || backupCheck.at === was?.at) return [];
+    const reason = RESULTS[backupCheck.result].event;
+    return [{ reason, action: 'CheckBackup', message: show(name, backupCheck) }];
+  });
+}
+
+function show(group: string, { result, message }: BackupCheck): string {
+  switch (result) {
+    case 'Passed':
+      return `the newest backup of ${group} was restored, and every record is whole`;
+    case 'Damaged':
+      return `${message}`;
+    case 'NotRun':
+      return `the backup of ${group} could not be checked: ${message}`;
+  }
 }

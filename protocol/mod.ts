@@ -29,14 +29,15 @@ export {
 export { malformed, putText, WIRE, WireReader, WireWriter } from './codecs/protobuf-wire.ts';
 export { countedBytes, type DiskLevels, fillOf, USUAL_LEVELS, usedRatioAt } from './disk-levels.ts';
 export {
+  FATE_FIELD,
   Failure,
   type FailureName,
   type Fate,
   failures,
+  fateOfAnswer,
   findFailure,
   WITHHELD_RECORD,
 } from './failures/failures.ts';
-export { FATE_FIELD, fateOfAnswer } from './failures/fate.ts';
 export {
   type ResponseCodeName,
   responseCodeName,
@@ -66,7 +67,14 @@ export {
   NO_FIELDS,
   type WireFields,
 } from './frames/command-header.ts';
-export { JAVA, type LanguageName, languageCode, languageName } from './frames/language.ts';
+export {
+  JAVA,
+  type LanguageName,
+  languageCode,
+  languageName,
+  versionName,
+  versionNumber,
+} from './frames/peer-software.ts';
 export {
   ACCESS_FIELDS,
   ACCESS_KEY,
@@ -87,7 +95,6 @@ export {
   signed,
   signedTextsOf,
 } from './frames/signature.ts';
-export { versionName, versionNumber } from './frames/versions.ts';
 export {
   type Json,
   type JsonObject,

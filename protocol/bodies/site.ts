@@ -1,7 +1,8 @@
-/** Only in Gantry: what a broker says about its group in a cluster with two sites (ADR 65). */
-
-import { type BodyOf, body, bool, listOf, maybe, text, whole } from '../codecs/body.ts';
-import { siteSetup } from './site-setup.ts';
+/**
+ * Only in Gantry: what a broker says about its group in a cluster with two sites (ADR 65), and
+ * what the sites must have in common, so that one can take the place of the other.
+ */
+import { type BodyOf, body, bool, listOf, maybe, tableOf, text, whole } from '../codecs/body.ts';
 
 /** The number of epochs per generation. Epochs have 31 bits, which allows 2,146 site changes. */
 const EPOCHS_A_GENERATION = 1_000_000;
@@ -12,6 +13,20 @@ export const BEHIND_MS_MAX = 5000;
 /** All epochs of one generation belong to one site. The epoch -1 gives -1. */
 export const generationOf = (epoch: number): number => Math.floor(epoch / EPOCHS_A_GENERATION);
 export const firstEpochOf = (generation: number): number => generation * EPOCHS_A_GENERATION;
+
+export const siteSetup = body({
+  /** All broker groups of the site. `servedGroups` are the groups that have a master at this site. */
+  groups: listOf(text),
+  servedGroups: listOf(text),
+  /** The id of the key that encrypts new passwords. */
+  keyId: maybe(text),
+  /** The options that the sites must agree on. */
+  settings: tableOf(text),
+  /** Set by a standby that cannot read the tiered messages. Completes "the standby …". */
+  historyFailure: maybe(text),
+  version: text,
+});
+export type SiteSetup = BodyOf<typeof siteSetup>;
 
 /** What the two sites tell each other. */
 export const siteReport = body({
@@ -91,4 +106,34 @@ export function findStandbyLagMs({ own, peer, peerAddress }: SiteStatus): number
   const untilMs = (own.isPrimary ? peer : own)?.completeUntilMs;
   const { nowMs } = own.isPrimary || peerAddress === undefined ? own : (peer ?? own);
   return untilMs === undefined ? undefined : Math.max(0, nowMs - untilMs);
+}
+
+export const knownSite = body({ address: text, groups: listOf(text), servedGroups: listOf(text) });
+export type KnownSite = BodyOf<typeof knownSite>;
+
+/** Site fields of `REGISTER_BROKER`. A broker with `primaryAddr` registers its topics like a master. */
+export type SiteFields = Partial<
+  Record<'otherSiteAddr' | 'otherSiteGroups' | 'primaryAddr', string | undefined>
+> & { readonly isPrimaryGuessed?: true | undefined };
+
+interface Described {
+  readonly setup?: SiteSetup | undefined;
+}
+
+/**
+ * Differences between the sites that clients may notice after a switchover. They make a drill fail, but
+ * do not block a switchover.
+ */
+export function findSiteDifferences(primary?: Described, standby?: Described): string[] {
+  const from = primary?.setup;
+  const to = standby?.setup;
+  if (from === undefined || to === undefined) return [];
+  const found = [...from.settings].flatMap(([name, value]) => {
+    const other = to.settings.get(name) ?? value;
+    return other === value ? [] : `${name} is ${other} at the standby, and ${value} at the primary`;
+  });
+  if (to.historyFailure !== undefined) found.push(`the standby ${to.historyFailure}`);
+  // The standby may run a newer version, because it is upgraded first.
+  if (to.version.localeCompare(from.version, 'en', { numeric: true }) >= 0) return found;
+  return [...found, `the standby runs version ${to.version}, and the primary ${from.version}`];
 }

@@ -6,6 +6,9 @@
  * Servers throw failures by name, clients use this table to read answers, and the reference page lists
  * it. Outcomes with their own header (nothing to pull, offset moved) are not failures. They are normal
  * answers with a different code.
+ *
+ * On the wire, the fate of a refused send is the header field `fate` of the answer. RocketMQ's clients
+ * ignore fields that they do not know.
  */
 import type { WireFields } from '../frames/command-header.ts';
 
@@ -404,3 +407,26 @@ export function findFailure(code: number): FailureName | undefined {
 
 /** Ends the error text if a broker will not return a record. It tells replicas that nothing is lost. */
 export const WITHHELD_RECORD = 'the record is internal or has expired';
+
+export const FATE_FIELD = 'fate';
+
+const rows = Object.values(failures);
+
+/** The codes that mean `notStored` in each of their rows. RocketMQ also uses them only before it stores. */
+const certainCodes: ReadonlySet<number> = new Set(
+  rows
+    .map(({ remoting }) => remoting)
+    .filter((code) =>
+      rows.every(({ remoting, fate }) => remoting !== code || fate === 'notStored'),
+    ),
+);
+
+/** The fate that a refusal states. If it states none, its code decides, and any doubt means `unknown`. */
+export function fateOfAnswer(answer: {
+  readonly code: number;
+  readonly fields?: WireFields | undefined;
+}): Fate {
+  const stated = answer.fields?.[FATE_FIELD];
+  const isCertain = stated === undefined ? certainCodes.has(answer.code) : stated === 'notStored';
+  return isCertain ? 'notStored' : 'unknown';
+}

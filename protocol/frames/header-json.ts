@@ -14,7 +14,7 @@ import {
   NO_FIELDS,
   type WireFields,
 } from './command-header.ts';
-import { JAVA, languageCode, languageName } from './language.ts';
+import { JAVA, languageCode, languageName } from './peer-software.ts';
 
 /** A header up to this length cannot overflow the stack, so its nesting depth is not checked. */
 const SHORT_CHARACTERS = 2048;

@@ -13,12 +13,6 @@ export type { Handling } from './handling.ts';
 export { MASTER_ID, NEAREST_NEIGHBOURS, nameServerRequests } from './nameserver.ts';
 export { containerRequests } from './operations.ts';
 export {
-  EXACT_NAME,
-  EXACT_NAME_FIELD,
-  IDEMPOTENT_TOPIC_FIELD,
-  IN_DOUBT_FIELD,
-} from './own-fields.ts';
-export {
   type Action,
   namesByCode,
   type RequestHeader,
@@ -29,4 +23,12 @@ export {
   rowsWith,
   type Server,
 } from './row.ts';
-export { type LogState, logStates, UNKNOWN_EPOCHS } from './shared-fields.ts';
+export {
+  EXACT_NAME,
+  EXACT_NAME_FIELD,
+  IDEMPOTENT_TOPIC_FIELD,
+  IN_DOUBT_FIELD,
+  type LogState,
+  logStates,
+  UNKNOWN_EPOCHS,
+} from './shared-fields.ts';

@@ -57,7 +57,7 @@ export interface RequestRow {
   readonly changesOptions?: boolean;
   /** A name server also serves it on its port for clients outside the cluster. */
   readonly isOnExternalPort?: boolean;
-  /** The request stores a message, so each refusal states its fate (`failures/fate.ts`). */
+  /** The request stores a message, so each refusal states its fate (`failures/failures.ts`). */
   readonly statesFate?: boolean;
   readonly oneway?: boolean;
   readonly request: HeaderCodec<unknown>;

@@ -1,4 +1,8 @@
-/** Fields that many requests share. Requests include them with the spread operator. */
+/**
+ * Fields that many requests share. Requests include them with the spread operator.
+ *
+ * The fields at the end are added only by Gantry's client and proxy. RocketMQ's brokers ignore them.
+ */
 import { flag, int, int64, long, optional, text, topic } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
 
@@ -106,3 +110,14 @@ export const sentMessage = {
   reconsumeTimes: optional(int),
   unitMode: optional(flag),
 };
+
+/** The caller has found the address by the request's `bname`, so a broker with another name must refuse. */
+export const EXACT_NAME_FIELD = 'gantryExactName';
+export const EXACT_NAME = { [EXACT_NAME_FIELD]: 'true' } as const;
+
+/**
+ * In a send: another broker group may have stored the message. If the topic is idempotent, the broker
+ * refuses, with `IDEMPOTENT_TOPIC_FIELD` in its answer. The fast path finds only names of one letter.
+ */
+export const IN_DOUBT_FIELD = 'D';
+export const IDEMPOTENT_TOPIC_FIELD = 'isIdempotentTopic';

@@ -9,7 +9,7 @@
  */
 import { isUtf8 } from 'node:buffer';
 import { isPlain } from '../bytes/byte-template.ts';
-import { JAVA, languageCode, languageName } from '../frames/language.ts';
+import { JAVA, languageCode, languageName } from '../frames/peer-software.ts';
 import { HEX_VALUES, isShortEscape } from '../json/json-unescape.ts';
 import { isAt, SCANNED_FIELDS_MAX, type ScannedFields } from './scanned-fields.ts';
 

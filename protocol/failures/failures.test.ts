@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import { failures } from './failures.ts';
-import { fateOfAnswer } from './fate.ts';
+import { failures, fateOfAnswer } from './failures.ts';
 import { responseCodes } from './response-codes.ts';
 
 test.each([

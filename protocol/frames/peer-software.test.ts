@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { versionName } from './versions.ts';
+import { versionName } from './peer-software.ts';
 
 test.each([
   [0, 'V3'],

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import { assert } from './assert.ts';
-import { changeState, FatalError, InternalErrors } from './containment.ts';
+import { assert, changeState, FatalError, InternalErrors } from './containment.ts';
 import { DiskError } from './disk.ts';
 
 test('a bug is counted each time, and logged once for each work, whatever its text', () => {

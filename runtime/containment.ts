@@ -5,9 +5,17 @@
  * such code is contained: only that piece of work fails. A bug inside `changeState` may leave a change
  * half done. That bug becomes a `FatalError`, which ends the process. Recovery then repairs the state.
  */
-import { AssertionError } from './assert.ts';
 import { DiskError } from './disk.ts';
 import type { Facts, Log } from './log.ts';
+
+/** A failed assertion is a bug, never an external failure. Only this file may catch it and continue. */
+export class AssertionError extends Error {
+  override readonly name = 'AssertionError';
+}
+
+export function assert(condition: boolean, expected: string): asserts condition {
+  if (!condition) throw new AssertionError(`Expected ${expected}`);
+}
 
 /** The state in memory or on disk can no longer be trusted, so the process must end. */
 export class FatalError extends AssertionError {}

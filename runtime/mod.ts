@@ -1,9 +1,16 @@
 export { offAbort, onAbort } from './abort.ts';
-export { AssertionError, assert } from './assert.ts';
 export { type BackOff, backOffMs, jittered } from './back-off.ts';
 export { type Clock, continueSoon, endOfTurn, sleep, type Timer } from './clock.ts';
 export { ConnectionDuplex } from './connection-duplex.ts';
-export { CONTAINED, changeState, FatalError, failedChange, InternalErrors } from './containment.ts';
+export {
+  AssertionError,
+  assert,
+  CONTAINED,
+  changeState,
+  FatalError,
+  failedChange,
+  InternalErrors,
+} from './containment.ts';
 export type {
   BackgroundDisk,
   FileRange,
@@ -64,9 +71,8 @@ export {
   splitAddresses,
 } from './network.ts';
 export { type Random, uuid } from './random.ts';
-export type { Runtime } from './runtime.ts';
+export type { Runtime, SecondThread } from './runtime.ts';
 export { SampledWarning } from './sampled-warning.ts';
-export type { SecondThread } from './second-thread.ts';
 export {
   ITEMS_PER_SLICE,
   inParts,
@@ -85,10 +91,18 @@ export {
   TlsError,
   whyUntrusted,
 } from './tls/certificates.ts';
+export {
+  namesIn,
+  openSslNameOf,
+  RECONNECT_BEFORE_MS,
+  TLS_CIPHERS,
+  TLS_VERSIONS,
+  type TlsPeer,
+  tlsVersionsOf,
+  UNNAMED_PEER,
+} from './tls/handshake.ts';
 export { makeCertificate } from './tls/make-certificate.ts';
-export { openSslNameOf, TLS_CIPHERS, TLS_VERSIONS, tlsVersionsOf } from './tls/tls-choice.ts';
 export { tlsModule } from './tls/tls-module.ts';
-export { namesIn, RECONNECT_BEFORE_MS, type TlsPeer, UNNAMED_PEER } from './tls/tls-peer.ts';
 export type { KeyPair } from './tls/x509.ts';
 export {
   decodeFile,

@@ -7,14 +7,12 @@
  * The interface is designed for the hot path, which creates no promise or object per message. Input is
  * a borrowed view passed to a callback, output is sent once per turn, and file writes are positioned.
  */
-
 import type { Clock } from './clock.ts';
-import { type InternalErrors } from './containment.ts';
+import type { InternalErrors } from './containment.ts';
 import type { Disk } from './disk.ts';
 import type { Log } from './log.ts';
 import type { Network } from './network.ts';
 import type { Random } from './random.ts';
-import type { SecondThread } from './second-thread.ts';
 
 export interface Runtime {
   readonly clock: Clock;
@@ -25,4 +23,16 @@ export interface Runtime {
   readonly internalErrors: InternalErrors;
   /** Absent if there is only one core. */
   readonly secondThread?: SecondThread | undefined;
+}
+
+/**
+ * The interface to a thread that works beside the event loop, on shared memory. The program that
+ * composes the runtime decides what the thread runs. Nothing may wait for the thread, because it can be
+ * late or fail.
+ */
+export interface SecondThread {
+  /** The CPU time that the event loop's own thread has used so far. */
+  loopCpuMs(): number;
+  /** `onFailed` runs at most once, and never inside this call. */
+  start(memory: SharedArrayBuffer, onFailed: (error: unknown) => void): { stop(): void };
 }

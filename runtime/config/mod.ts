@@ -12,20 +12,16 @@ export {
 } from './access-options.ts';
 export { changeSettings } from './change-settings.ts';
 export { ConfigError, type Problem } from './config-error.ts';
-export { everyRole } from './every-role.ts';
 export { readJsonSettings } from './json-settings.ts';
 export { brokerElsewhere } from './known-elsewhere/broker.ts';
-export { containerElsewhere } from './known-elsewhere/container.ts';
-export { controllerElsewhere } from './known-elsewhere/controller.ts';
-export { nameServerElsewhere } from './known-elsewhere/nameserver.ts';
 export { proxyElsewhere } from './known-elsewhere/proxy.ts';
+export {
+  containerElsewhere,
+  controllerElsewhere,
+  nameServerElsewhere,
+} from './known-elsewhere/small-roles.ts';
 export { type Loaded, loadConfig, type Sources } from './load.ts';
 export { readTolerantly } from './mistakes.ts';
-export {
-  addressServer,
-  nameServerOptions,
-  usesAddressServer,
-} from './name-server-options.ts';
 export { findNearest } from './nearest.ts';
 export {
   addresses,
@@ -60,7 +56,13 @@ export { toMarkdown } from './reference.ts';
 export { logNotes, type Note } from './remarks.ts';
 export { type Elsewhere, environmentName, type Missing, type Schema } from './schema.ts';
 export { readSettingsFile } from './settings-file.ts';
-export { shareOptions } from './share-options.ts';
+export {
+  addressServer,
+  everyRole,
+  nameServerOptions,
+  shareOptions,
+  usesAddressServer,
+} from './shared-options.ts';
 export { HIDDEN, shownValue, withoutPasswords } from './shown-values.ts';
 export { metricExportOptions, parseTarget, tracingOptions } from './telemetry-options.ts';
 export { checkTls, requiresClientCertificates, tlsOptions } from './tls-options.ts';

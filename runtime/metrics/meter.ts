@@ -7,7 +7,6 @@
  * all further series are counted together in one series whose labels are all `overflow`.
  */
 import type { Kind, Row, Rows } from './rows.ts';
-import { CounterSeries, GaugeSeries, HistogramSeries } from './series.ts';
 
 export type Labels<Label extends string> = { readonly [Name in Label]: string };
 
@@ -155,4 +154,59 @@ export class Instrument<Label extends string, Series extends SeriesOf[Kind]> {
 
 export function isSeries<T extends object>(step: T | Pause): step is T {
   return step !== undefined && !(step instanceof Promise);
+}
+
+export class CounterSeries {
+  value = 0;
+
+  add(count: number): void {
+    this.value += count;
+  }
+}
+
+class GaugeSeries {
+  value = 0;
+
+  set(value: number): void {
+    this.value = value;
+  }
+
+  add(difference: number): void {
+    this.value += difference;
+  }
+}
+
+/** Invariant: `counts` has one element more than `bounds`, for values above all bounds. */
+export class HistogramSeries {
+  readonly bounds: Float64Array;
+  readonly counts: Float64Array;
+  sum = 0;
+
+  constructor(bounds: readonly number[]) {
+    this.bounds = Float64Array.from(bounds);
+    this.counts = new Float64Array(bounds.length + 1);
+  }
+
+  get count(): number {
+    let total = 0;
+    for (const count of this.counts) total += count;
+    return total;
+  }
+
+  /** The upper bound of a bucket, as text for the label `le`. */
+  boundText(place: number): string {
+    return place < this.bounds.length ? String(this.bounds[place]) : '+Inf';
+  }
+
+  observe(value: number): void {
+    this.observeMany(value, 1);
+  }
+
+  observeMany(value: number, times: number): void {
+    const { bounds, counts } = this;
+    let place = 0;
+    while (place < bounds.length && value > (bounds[place] ?? 0)) place++;
+    counts[place] = (counts[place] ?? 0) + times;
+    this.sum += value * times;
+  }
 }

@@ -1,9 +1,8 @@
 /** Our series in the text format of Prometheus. */
 
-import type { Pause, Reading } from './meter.ts';
+import type { HistogramSeries, Pause, Reading } from './meter.ts';
 import { escaped, FixedText, type PageBuffer } from './page-buffer.ts';
 import type { Family, MetricsRegistry } from './registry.ts';
-import type { HistogramSeries } from './series.ts';
 
 /** A label of a metric's first line, cached because later lines mostly repeat its name or value. */
 interface FirstLabel {

@@ -16,7 +16,7 @@ import {
   writeSync,
   writevSync,
 } from 'node:fs';
-import { assert } from '../assert.ts';
+import { assert } from '../containment.ts';
 import type { DiskError, OpenFile, ReadDone } from '../disk.ts';
 import { diskError, translated } from './disk-errors.ts';
 

@@ -1,6 +1,6 @@
 /** Starts threads. A small one comes from the text of a function, so that it needs no file in a bundle. */
 import type { MessagePort, Worker } from 'node:worker_threads';
-import type { SecondThread } from '../second-thread.ts';
+import type { SecondThread } from '../runtime.ts';
 
 /** The function must use nothing from outside its own source text, except globals. */
 export type ThreadMain<Data> = (port: MessagePort, data: Data) => void;

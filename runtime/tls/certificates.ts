@@ -9,11 +9,10 @@ import { DiskError } from '../disk.ts';
 import { readBytes } from '../durable-file.ts';
 import type { Runtime } from '../runtime.ts';
 import { requireAsciiValues } from '../typed-text.ts';
+import { contextOptionsOf, namesIn, type TlsChoice } from './handshake.ts';
 import { makeCertificate } from './make-certificate.ts';
 import { hasOldCipher, openPrivateKey } from './private-key.ts';
-import { contextOptionsOf, type TlsChoice } from './tls-choice.ts';
 import { tlsModule } from './tls-module.ts';
-import { namesIn } from './tls-peer.ts';
 import type { KeyPair } from './x509.ts';
 
 const RELOAD_MS = 5_000;

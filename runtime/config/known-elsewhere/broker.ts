@@ -8,8 +8,7 @@
  */
 import type { Elsewhere } from '../schema.ts';
 import { everyKey, guideKeys } from './every-key.ts';
-import { atDefault } from './lists.ts';
-import { tlsElsewhere } from './tls.ts';
+import { atDefault, tlsElsewhere } from './lists.ts';
 
 const refused = {
   ...tlsElsewhere,

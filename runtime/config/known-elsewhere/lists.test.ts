@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { brokerElsewhere } from './broker.ts';
 import { atDefault, keyList } from './lists.ts';
-import { nameServerElsewhere } from './nameserver.ts';
+import { nameServerElsewhere } from './small-roles.ts';
 
 test('a list is keys between blanks and line ends', () => {
   expect(keyList('\n  one two\n  three\n')).toEqual(['one', 'two', 'three']);

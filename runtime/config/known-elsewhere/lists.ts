@@ -1,4 +1,4 @@
-/** Helpers that keep the tables of this folder short. */
+/** Helpers and rows that the tables of this folder share. */
 import type { Missing } from '../schema.ts';
 
 export function keyList(keys: string): readonly string[] {
@@ -15,3 +15,9 @@ export function atDefault(
   });
   return Object.fromEntries(rows);
 }
+
+/** RocketMQ's other keys for TLS. */
+export const tlsElsewhere = atDefault(
+  "it counts only in JAVA_OPT of RocketMQ's commands, so move the lines of that file into this one",
+  { 'tls.config.file': undefined },
+);

@@ -1,7 +1,6 @@
 /** The keys of RocketMQ's `rmq-proxy.json` that are not options here. */
 import type { Elsewhere } from '../schema.ts';
-import { atDefault, keyList } from './lists.ts';
-import { tlsElsewhere } from './tls.ts';
+import { atDefault, keyList, tlsElsewhere } from './lists.ts';
 
 const refused = tlsElsewhere;
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { everyRole } from './every-role.ts';
 import { loadConfig } from './load.ts';
+import { everyRole } from './shared-options.ts';
 
 const schema = {
   role: 'nameserver',

@@ -1,6 +1,8 @@
 /**
  * An S3 bucket. The library s3mini lists objects, `signing.ts` signs all requests, and the bytes go
  * through an `HttpClient`. A request is repeated a few times if the network or the server fails.
+ *
+ * Each successful answer is checked for completeness, so that a truncated answer is not taken as whole.
  */
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
@@ -20,13 +22,6 @@ import { type KeyParts, RenewedKeys } from './keys.ts';
 import { isBeyondObject, isMissingObject, Refusal, refusalOf, textOf } from './refusals.ts';
 import { S3Versions, type VersionRequest } from './s3-versions.ts';
 import { type Keys, signRequest } from './signing.ts';
-import {
-  countListed,
-  hasChecksum,
-  requireRange,
-  requireWholeList,
-  requireWholeObject,
-} from './whole-answers.ts';
 
 const PAGE_OBJECTS = 1000;
 const RETRY_PAUSES_MS = [200, 1000, 3000];
@@ -291,4 +286,61 @@ function asRefusal(error: unknown): Refusal {
   if (error instanceof BucketError) return new Refusal(error.message, 'give up', true);
   // The library throws plain errors for answers that it cannot parse.
   return new Refusal('the answer is not one of S3; check the endpoint', 'give up');
+}
+
+const CONTENT_RANGE = /^bytes (\d+)-(\d+)\/(\d+|\*)$/;
+const LIST_START = /^[^<]*(?:<\?xml[^>]*>\s*)?<ListBucketResult[\s>]/;
+
+/** Requires a length or chunked encoding, to tell a broken connection from the end of the body. */
+function requireWholeObject(answer: HttpAnswer): void {
+  const { headers, status } = answer;
+  requireNoPage(answer);
+  const isChunked = /chunked$/i.test(headers['transfer-encoding'] ?? '');
+  if (status === 200 && (isChunked || headers['content-length'] !== undefined)) return;
+  throw new Refusal(
+    'the answer may be only a part of the object; let proxies pass on the status and Content-Length',
+    'wait',
+  );
+}
+
+/** Requires the range that was asked for. It may be shorter only at the end of the object. */
+function requireRange(answer: HttpAnswer, position: number, bytes: number): void {
+  const { body, headers, status } = answer;
+  requireNoPage(answer);
+  if (status === 200) {
+    throw new Refusal(
+      'the answer has the whole object; use a storage that reads ranges',
+      'give up',
+    );
+  }
+  const [, first, last, size] = CONTENT_RANGE.exec(headers['content-range'] ?? '') ?? [];
+  const end = Math.min(position + bytes, size === '*' ? Infinity : Number(size));
+  if (Number(first) === position && Number(last) + 1 === end && body.length === end - position) {
+    return;
+  }
+  throw new Refusal('the answer has another range; check the proxies before the storage', 'wait');
+}
+
+/** Requires a complete list. s3mini would read any other answer as an empty list or a last page. */
+function requireWholeList({ body, status }: HttpAnswer): void {
+  const text = body.toString('latin1');
+  if (status !== 200 || !LIST_START.test(text)) throw new Error('no list');
+  if (text.trimEnd().endsWith('</ListBucketResult>')) return;
+  throw new Refusal('the list is cut; check the network to the storage', 'wait');
+}
+
+/** The number of objects that a list has, for a comparison with those that were understood. */
+function countListed({ body }: HttpAnswer): number {
+  return body.toString('latin1').split('<Contents').length - 1;
+}
+
+/** Whether the answer to a write has the checksum of the object. Server-side encryption hides it. */
+function hasChecksum({ headers }: HttpAnswer, md5: Buffer): boolean {
+  return headers['etag']?.replaceAll('"', '').toLowerCase() === md5.toString('hex');
+}
+
+/** No object is stored as HTML, so such an answer is the page of a proxy, as during maintenance. */
+function requireNoPage({ headers }: HttpAnswer): void {
+  if (!/^text\/html/i.test(headers['content-type'] ?? '')) return;
+  throw new Refusal('the answer is a web page; check the proxies before the storage', 'wait');
 }

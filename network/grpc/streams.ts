@@ -5,19 +5,19 @@
  * because the client may have sent them before it learned of the end. Input is consumed as it arrives,
  * so receive windows are refilled at once and a client cannot overrun them.
  */
-import {
-  type Address,
-  type Clock,
-  type InputWait,
-  type InternalErrors,
-  type Overload,
-  type TimeAccount,
-  type TlsPeer,
+import type {
+  Address,
+  Clock,
+  InputWait,
+  InternalErrors,
+  Overload,
+  TimeAccount,
+  Timer,
+  TlsPeer,
 } from '../../runtime/mod.ts';
 import { NO_BYTES } from './byte-queue.ts';
 import { GRPC_STATUS, type Method } from './call.ts';
 import type { CallTurns } from './call-turns.ts';
-import { Deadlines } from './deadlines.ts';
 import type { Frame } from './frame-reader.ts';
 import type { FrameWriter } from './frame-writer.ts';
 import {
@@ -372,5 +372,56 @@ export class Streams implements HttpOwner {
     this.sender.dropQueue(stream);
     this.open.delete(stream.id);
     this.#parts.counts.openCalls--;
+  }
+}
+
+/** Minimum time between checks, which visit all open calls. A call may end late by this much. */
+const CHECK_MS_MIN = 20;
+
+/**
+ * Ends the calls of one connection whose `grpc-timeout` has passed. One timer serves all calls, so a
+ * call that ends in time needs no timer of its own.
+ */
+class Deadlines {
+  readonly #clock: Clock;
+  readonly #open: ReadonlyMap<number, Stream>;
+  #timer: Timer | undefined;
+  #checkMs = Infinity;
+
+  constructor(clock: Clock, open: ReadonlyMap<number, Stream>) {
+    this.#clock = clock;
+    this.#open = open;
+  }
+
+  add(stream: Stream): void {
+    if (stream.timeoutMs === Infinity) return;
+    const nowMs = this.#clock.monotonicMs();
+    stream.deadlineMs = nowMs + stream.timeoutMs;
+    if (stream.deadlineMs + CHECK_MS_MIN < this.#checkMs) this.#checkAt(stream.deadlineMs, nowMs);
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+    this.#checkMs = Infinity;
+  }
+
+  #checkAt(atMs: number, nowMs: number): void {
+    this.stop();
+    this.#checkMs = Math.max(atMs, nowMs + CHECK_MS_MIN);
+    this.#timer = this.#clock.after(this.#checkMs - nowMs, () => this.#check());
+  }
+
+  #check(): void {
+    const nowMs = this.#clock.monotonicMs();
+    let nextMs = Infinity;
+    this.stop();
+    for (const stream of this.#open.values()) {
+      if (stream.deadlineMs > nowMs) nextMs = Math.min(nextMs, stream.deadlineMs);
+      else {
+        const reason = `Cannot answer within the grpc-timeout of ${stream.timeoutMs} ms`;
+        stream.abort(GRPC_STATUS.DEADLINE_EXCEEDED, reason);
+      }
+    }
+    if (nextMs < Infinity) this.#checkAt(nextMs, nowMs);
   }
 }

@@ -21,6 +21,7 @@ export {
   type Response,
 } from './dispatcher.ts';
 export { FrameCutter, type OnFrame } from './frame-cutter.ts';
+export { TurnCache, TurnQueue } from './limits/costly-requests.ts';
 export {
   BUFFER_BYTES_MIN,
   bufferBytesMaxOf,
@@ -34,8 +35,6 @@ export {
 export { type NoteRefusal, overloadOf, refusalMetrics, refusalsOf } from './limits/refusals.ts';
 export { SharedLimits } from './limits/shared-limits.ts';
 export { probeOf, SilenceWatch } from './limits/silence-watch.ts';
-export { TurnCache } from './limits/turn-cache.ts';
-export { TurnQueue } from './limits/turn-queue.ts';
 export { heldBytesOf, WaitingBodies } from './limits/waiting-bodies.ts';
 export { NameServerClient } from './name-server-client.ts';
 export { PeerSender } from './peer-sender.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Clock } from '../../runtime/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
 import { simulated } from '../../test/simulation/mod.ts';
-import { TurnCache } from './limits/turn-cache.ts';
+import { TurnCache } from './limits/costly-requests.ts';
 import { type Flushable, type PausedInput, Turn, type TurnHooks } from './turn.ts';
 
 /** Ends of turns when the test says so. */

@@ -1,7 +1,9 @@
-/** One issuer of tokens: verifies tokens with its current keys, and rereads them for an unknown key. */
+/**
+ * One issuer of tokens: verifies tokens with its current keys, and rereads them for an unknown key.
+ * The claims of a correctly signed token then say whether it is meant for this cluster, and whose it is.
+ */
 import type { KeyObject } from 'node:crypto';
 import { type Runtime, sleep } from '../../../runtime/mod.ts';
-import { type Claims, readClaims, wrongClaim } from './claims.ts';
 import type { IssuerSettings } from './issuer-file.ts';
 import { candidatesFor, KINDS_BY_ALGORITHM, type SigningKey, signingKeysOf } from './key-set.ts';
 import { KeySource } from './key-source.ts';
@@ -93,4 +95,37 @@ export class Issuer {
       throw error;
     }
   }
+}
+
+/** The claims of a verified token. Times are by the wall clock. */
+export interface Claims {
+  /** Includes the name of the issuer, like the `tokenSubject` of a user. */
+  readonly subject: string;
+  readonly startMs: number;
+  readonly endMs: number;
+}
+
+interface Payload extends Readonly<Record<string, unknown>> {
+  readonly exp?: number;
+  readonly nbf?: number;
+}
+
+/** Returns the claims, or a text that says what is wrong. */
+function readClaims(payload: Payload, settings: IssuerSettings): Claims | string {
+  const { name, audience, audienceClaim = 'aud', subjectClaim = 'sub' } = settings;
+  const { aud, sub, exp = 0, nbf = 0 } = payload;
+  // A token that names its audience is meant for nobody else, whatever its other claims say.
+  const claim = aud === undefined ? audienceClaim : 'aud';
+  const value = payload[claim];
+  const named = claim === 'scope' && typeof value === 'string' ? value.split(' ') : [value].flat();
+  if (!named.includes(audience)) return wrongClaim(claim);
+  const subject = payload[subjectClaim];
+  if (typeof subject !== 'string') return wrongClaim(subjectClaim);
+  // A token that a program got for a person also has the program's id, but is not the program's own.
+  if (sub !== undefined && sub !== subject) return `its claim "sub" differs from "${subjectClaim}"`;
+  return { subject: `${name}:${subject}`, startMs: nbf * 1000, endMs: exp * 1000 };
+}
+
+function wrongClaim(claim: string): string {
+  return `its claim "${claim}" is missing or wrong`;
 }

@@ -5,8 +5,7 @@
  */
 import { Failure } from '../../../protocol/mod.ts';
 import { DiskError, type Runtime, readTypedText, SampledWarning } from '../../../runtime/mod.ts';
-import type { Claims } from './claims.ts';
-import { Issuer } from './issuer.ts';
+import { type Claims, Issuer } from './issuer.ts';
 import { parseIssuers } from './issuer-file.ts';
 
 export interface TokenSettings {

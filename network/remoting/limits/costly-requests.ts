@@ -1,4 +1,4 @@
-/** Lets costly requests take turns: when a turn's budget is used up, the rest wait for a later turn. */
+/** Keeps costly requests from making a turn long: they take turns, and share large answers. */
 import { Failure } from '../../../protocol/mod.ts';
 import type { Clock } from '../../../runtime/mod.ts';
 
@@ -8,6 +8,7 @@ const WAIT_MS_MAX = 2000;
 /** Pause after a turn's budget is used up. The event loop can then accept connections. */
 const PAUSE_MS = 2;
 
+/** Lets costly requests take turns: when a turn's budget is used up, the rest wait for a later turn. */
 export class TurnQueue<T> {
   readonly #clock: Clock;
   readonly #shareOf: (result: T) => number;
@@ -61,5 +62,27 @@ export class TurnQueue<T> {
     this.#isScheduled = false;
     this.#used = 0;
     while (this.#used < 1 && this.#waiting.length > 0) this.#waiting.shift()?.();
+  }
+}
+
+/**
+ * Shares a large answer among the requests of one turn. The answer may miss a change from the same
+ * turn. That is safe, because the change has not been acknowledged yet.
+ */
+export class TurnCache {
+  readonly #clock: Pick<Clock, 'endOfTurn'>;
+  readonly #bodies = new Map<string, Buffer>();
+
+  constructor(clock: Pick<Clock, 'endOfTurn'>) {
+    this.#clock = clock;
+  }
+
+  of(key: string, make: () => Buffer): Buffer {
+    const known = this.#bodies.get(key);
+    if (known !== undefined) return known;
+    const body = make();
+    if (this.#bodies.size === 0) this.#clock.endOfTurn(() => this.#bodies.clear());
+    this.#bodies.set(key, body);
+    return body;
   }
 }

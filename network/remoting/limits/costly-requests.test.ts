@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { simulated } from '../../../test/simulation/mod.ts';
-import { TurnQueue } from './turn-queue.ts';
+import { TurnQueue } from './costly-requests.ts';
 
 test('each turn does its share of the work, in order, and a failure stops nothing', () =>
   simulated(1, async ({ clock }) => {

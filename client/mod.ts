@@ -48,4 +48,4 @@ export { isOwnGroup, topicKind } from './admin/name-kinds.ts';
 export { showQueue } from './messages/message.ts';
 export { type ConsumedRecord, parseTrace, type TraceRecord } from './messages/trace-records.ts';
 export * from './package.ts';
-export { withCredentials } from './session/start-arguments.ts';
+export { withCredentials } from './session/options.ts';

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { replace } from '../test/planted-defects.ts';
 import { type Defect, findDefect } from '../test/simulation/cluster-life/planted-defects.ts';
 import { Member } from './consumer/member.ts';
-import { Progress } from './consumer/progress.ts';
-import { BrokerPin } from './producer/broker-pin.ts';
+import { Progress } from './consumer/queue-consumer.ts';
+import { BrokerPin } from './producer/queue-choice.ts';
 
 const defects: Record<string, Defect> = {
   'a client commits what its handlers have not finished': {

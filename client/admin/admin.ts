@@ -14,10 +14,9 @@ import {
   requireTopicName,
 } from '../../protocol/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
-import type { ClientOptions } from '../session/options.ts';
+import { type ClientOptions, type StartArguments, withRuntime } from '../session/options.ts';
 import { mastersOf, type TopicRoute } from '../session/route.ts';
 import { Session } from '../session/session.ts';
-import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
 import {
   type BrokerStatus,
   type ClusterInfo,

@@ -10,7 +10,7 @@ import * as messages from './calls/messages.ts';
 import * as servers from './calls/servers.ts';
 import * as topics from './calls/topics.ts';
 import * as users from './calls/users.ts';
-import { DirectAdmin } from './direct-admin.ts';
+import { DirectAdmin, MemberQuestions } from './direct-admin.ts';
 import { isOwnGroup, topicKind } from './name-kinds.ts';
 
 const LIMITS = { connectTimeoutMs: 1000, callTimeoutMs: 2000, connectionsMax: 2 };
@@ -76,4 +76,24 @@ test.each([
 
 test('groups that every broker has are its own', () => {
   expect([isOwnGroup('TOOLS_CONSUMER'), isOwnGroup('GID_billing')]).toEqual([true, false]);
+});
+
+test('a client gets its next question after the last has ended, and equal ones only once', async () => {
+  const questions = new MemberQuestions<string>();
+  const asked: string[] = [];
+  const slow = Promise.withResolvers<string>();
+  const ask = (clientId: string, question: string, answer = Promise.resolve(question)) =>
+    questions.ask(clientId, question, () => {
+      asked.push(`${clientId} ${question}`);
+      return answer;
+    });
+  const first = ask('a', 'one', slow.promise);
+  const waiting = Promise.all([ask('a', 'two'), ask('a', 'two')]);
+  await ask('b', 'one');
+  expect(asked).toEqual(['a one', 'b one']);
+  slow.reject(new Error('no answer'));
+  await expect(first).rejects.toThrow('no answer');
+  expect(await waiting).toEqual(['two', 'two']);
+  await ask('a', 'two');
+  expect(asked).toEqual(['a one', 'b one', 'a two', 'a two']);
 });

@@ -5,10 +5,11 @@
  * Every function that a file in `calls/` exports is a method here, with an address in place of its
  * `Server`. Each method takes a `timeoutMs` and a `signal` in its last object argument.
  */
+
 import type { CallOptions } from '../../network/remoting/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import type { ReceivedMessage } from '../messages/message.ts';
-import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
+import { type StartArguments, withRuntime } from '../session/options.ts';
 import * as groupState from './calls/group-state.ts';
 import * as groups from './calls/groups.ts';
 import * as lite from './calls/lite.ts';
@@ -19,7 +20,6 @@ import * as survey from './calls/survey.ts';
 import * as topics from './calls/topics.ts';
 import * as users from './calls/users.ts';
 import { ConnectionPool, type DirectAdminOptions } from './connection-pool.ts';
-import { MemberQuestions } from './member-questions.ts';
 import { type Member, type MemberState, readMemberState } from './member-state.ts';
 import { queryMessages } from './message-search.ts';
 import { Server } from './server.ts';
@@ -158,4 +158,51 @@ function limitsIn(args: readonly unknown[]): CallOptions {
     signal: typeof signal === 'object' ? signal : undefined,
     timeoutMs: typeof timeoutMs === 'number' ? timeoutMs : undefined,
   };
+}
+
+/**
+ * Sends each client only one request at a time. A Java client has one thread per core. These threads
+ * answer our requests, and also receive the broker's responses that such an answer may need. So if
+ * every thread is answering a request, the client is blocked for seconds. A Java broker also uses one
+ * of its 16 admin threads for each open request.
+ *
+ * Bound: if the same request is already open, it is not sent again, and both callers share the answer.
+ */
+export class MemberQuestions<Answer> {
+  /** Contains only the clients that have an open request. */
+  readonly #clients = new Map<string, AskedClient<Answer>>();
+
+  ask(clientId: string, question: string, call: () => Promise<Answer>): Promise<Answer> {
+    const client: AskedClient<Answer> = this.#clients.get(clientId) ?? {
+      open: new Map(),
+      answers: 0,
+    };
+    const { open } = client;
+    const shared = open.get(question);
+    if (shared !== undefined) return shared;
+    const answer = Promise.allSettled(open.values())
+      .then(async () => {
+        const value = await call();
+        client.answers++;
+        return value;
+      })
+      .finally(() => {
+        open.delete(question);
+        if (open.size === 0) this.#clients.delete(clientId);
+      });
+    open.set(question, answer);
+    this.#clients.set(clientId, client);
+    return answer;
+  }
+
+  /** Number of answers from the client. The count restarts whenever it has no open request. */
+  countAnswers(clientId: string): number {
+    return this.#clients.get(clientId)?.answers ?? 0;
+  }
+}
+
+interface AskedClient<Answer> {
+  /** The open requests, in the order in which they are sent. */
+  readonly open: Map<string, Promise<Answer>>;
+  answers: number;
 }

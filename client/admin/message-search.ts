@@ -17,9 +17,8 @@ import {
 import { formatAddress, type Runtime } from '../../runtime/mod.ts';
 import type { BodyOptions, ReceivedMessage } from '../messages/message.ts';
 import { inspectMessages } from '../messages/message-decoding.ts';
-import type { ClientOptions } from '../session/options.ts';
+import { type ClientOptions, type StartArguments, withRuntime } from '../session/options.ts';
 import { Session } from '../session/session.ts';
-import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
 import { clusterInfo } from './calls/servers.ts';
 import { type Server, serversOf } from './server.ts';
 

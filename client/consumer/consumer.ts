@@ -9,7 +9,7 @@ import { type Command, clientRequests, Failure } from '../../protocol/mod.ts';
 import type { Runtime, Timer } from '../../runtime/mod.ts';
 import type { MessageQueue } from '../messages/message.ts';
 import { started } from '../session/abortable.ts';
-import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
+import { type StartArguments, withRuntime } from '../session/options.ts';
 import { BaseConsumer } from './base-consumer.ts';
 import { deliverInOrder, deliverTogether } from './delivery.ts';
 import { Member } from './member.ts';

@@ -3,7 +3,7 @@ import { brokerRequests, type Command, clientRequests } from '../../protocol/mod
 import type { Runtime } from '../../runtime/mod.ts';
 import type { ReceivedMessage } from '../messages/message.ts';
 import { started } from '../session/abortable.ts';
-import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
+import { type StartArguments, withRuntime } from '../session/options.ts';
 import { BaseConsumer } from './base-consumer.ts';
 import { type LiteStart, LiteSubscription } from './lite-subscription.ts';
 import { Member } from './member.ts';

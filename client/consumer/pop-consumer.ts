@@ -3,7 +3,7 @@ import { brokerRequests, Failure } from '../../protocol/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import type { ReceivedMessage } from '../messages/message.ts';
 import { started } from '../session/abortable.ts';
-import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
+import { type StartArguments, withRuntime } from '../session/options.ts';
 import { BaseConsumer } from './base-consumer.ts';
 import { Member } from './member.ts';
 import { type Popped, readPopped } from './popped.ts';

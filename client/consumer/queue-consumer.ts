@@ -7,7 +7,6 @@
  * Bound: the messages of one pull. The next pull starts when they are done. Pulls are large while there
  * is a backlog and the handlers are fast (ADR 58).
  */
-
 import { RemoteRefusal, type Reply, type SilenceWatch } from '../../network/remoting/mod.ts';
 import {
   brokerRequests,
@@ -29,7 +28,6 @@ import type { Session } from '../session/session.ts';
 import { unlessRefused } from '../session/unless-refused.ts';
 import type { Delivery } from './delivery.ts';
 import type { Hold } from './handling.ts';
-import { Progress } from './progress.ts';
 import {
   BATCH_BYTES_MAX,
   BATCH_MESSAGES,
@@ -329,4 +327,52 @@ function withOriginalTopic(message: ReceivedMessage, offsetDelta: number): Recei
   const topic = message.properties.get(PROPERTY.RETRY_TOPIC) ?? message.topic;
   if (topic === message.topic && offsetDelta === 0) return message;
   return { ...message, topic, queueOffset: message.queueOffset + offsetDelta };
+}
+
+/**
+ * Tracks the offset that may be committed for a queue: every message below it is done. The offset does
+ * not move past a message that is being handled, so that this message is delivered again after a
+ * restart (at least once).
+ */
+export class Progress {
+  /** The offsets of the last pull, ascending. The offsets before index `#first` are done. */
+  #offsets: readonly number[] = [];
+  #first = 0;
+  /** The offsets after `#first` that were finished out of order. */
+  readonly #early = new Set<number>();
+  #next: number;
+
+  constructor(offset: number) {
+    this.#next = offset;
+  }
+
+  get offset(): number {
+    return this.#offsets[this.#first] ?? this.#next;
+  }
+
+  get unfinished(): number {
+    return this.#offsets.length - this.#first - this.#early.size;
+  }
+
+  /** Starts tracking the messages of a pull. `next` is the offset of the next pull. */
+  begin(offsets: readonly number[], next: number): void {
+    const isAscending = offsets.every(
+      (offset, at) => at === 0 || offset > (offsets[at - 1] as number),
+    );
+    this.#offsets = isAscending ? offsets : [...new Set(offsets)].sort((a, b) => a - b);
+    this.#first = 0;
+    this.#early.clear();
+    this.#next = next;
+  }
+
+  done(offset: number): void {
+    if (offset > this.offset) this.#early.add(offset);
+    if (offset !== this.#offsets[this.#first]) return;
+    this.#first++;
+    while (this.#early.size > 0 && this.#early.delete(this.offset)) this.#first++;
+  }
+
+  moveTo(offset: number): void {
+    this.begin([], offset);
+  }
 }

@@ -21,10 +21,9 @@ import { AssertionError, type Runtime, sleep, type Timer } from '../../runtime/m
 import { type MessageQueue, type ReceivedMessage, showQueue } from '../messages/message.ts';
 import { decodeMessages } from '../messages/message-decoding.ts';
 import { abortable, type StartOptions, started } from '../session/abortable.ts';
-import type { ClientOptions } from '../session/options.ts';
+import { type ClientOptions, type StartArguments, withRuntime } from '../session/options.ts';
 import { findReplica, subscribeQueues } from '../session/route.ts';
 import { Session } from '../session/session.ts';
-import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
 import { unlessRefused } from '../session/unless-refused.ts';
 import { Inbox, type LoopOptions } from './inbox.ts';
 import {

@@ -8,9 +8,8 @@ import type {
   SendResult,
 } from '../messages/message.ts';
 import type { EncodingOptions } from '../messages/message-encoding.ts';
-import type { ClientOptions } from '../session/options.ts';
+import { type ClientOptions, type StartArguments, withRuntime } from '../session/options.ts';
 import { Session } from '../session/session.ts';
-import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
 import { AutoBatch } from './auto-batch.ts';
 import { Requests } from './requests.ts';
 import { batchPayloadOf, payloadOf } from './send-payload.ts';

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { simulated } from '../../test/simulation/mod.ts';
-import { QueueChoice } from './queue-choice.ts';
+import { LiteRoutes, QueueChoice } from './queue-choice.ts';
 
 const names = ['a', 'b', 'c'];
 const queues = names.flatMap((brokerName) =>
@@ -34,3 +34,24 @@ test('each queue has its turn, and without queues there is none', () =>
     expect(new Set(chosen)).toEqual(new Set(queues));
     expect(choice.choose([])).toBeUndefined();
   }));
+
+test('a broker group that has vanished keeps its lite topics for ten minutes', () => {
+  let nowMs = 0;
+  const routes = new LiteRoutes({ monotonicMs: () => nowMs });
+  const chosenAmong = (...names: string[]) => {
+    const queues = names.map((brokerName) => ({
+      brokerName,
+      perm: 6,
+      readQueues: 1,
+      writeQueues: 1,
+    }));
+    const route = { topic: 'T', brokers: [], queues, orderConfig: undefined };
+    return Array.from('stuvwxyz', (liteTopic) => routes.brokerFor(route, liteTopic));
+  };
+  const before = chosenAmong('a', 'b');
+  expect(before).toContain('b');
+  nowMs = 599_000;
+  expect(chosenAmong('a')).toEqual(before);
+  nowMs = 600_000;
+  expect(chosenAmong('a')).not.toContain('b');
+});

@@ -1,7 +1,10 @@
-/** Selects the queue for a message by round robin, and skips queues that should be avoided. */
-import type { Random } from '../../runtime/mod.ts';
+/** Chooses where a message goes: its queue, and the broker group of a lite or idempotent message. */
+import type { Clock, Random } from '../../runtime/mod.ts';
 import type { MessageQueue } from '../messages/message.ts';
+import { brokerForId, type QueueRoute, queueForKey, type TopicRoute } from '../session/route.ts';
+import type { SendPayload } from './send-payload.ts';
 
+/** Selects the queue for a message by round robin, and skips queues that should be avoided. */
 export class QueueChoice {
   readonly #random: Random;
   readonly #next = new Map<string, number>();
@@ -42,5 +45,73 @@ export class QueueChoice {
     const turn = this.#next.get(topic) ?? this.#random.below(count);
     this.#next.set(topic, (turn + 1) % 0x7fff_ffff);
     return turn % count;
+  }
+}
+
+/** How long lite topics stay assigned to a broker group after a send last saw it in the route. */
+const ABSENCE_MS_MAX = 600_000;
+
+interface Seen {
+  readonly queues: QueueRoute;
+  readonly ms: number;
+}
+
+/**
+ * Chooses the broker group for a lite topic, as a proxy does. If a group disappears from the route, its
+ * lite topics stay assigned to it for a while. If they moved to another group, new messages would
+ * overtake those that still wait in the missing group.
+ */
+export class LiteRoutes {
+  readonly #clock: Pick<Clock, 'monotonicMs'>;
+  /** The queues that were last seen in the route, by parent topic and broker group. */
+  readonly #seen = new Map<string, Map<string, Seen>>();
+
+  constructor(clock: Pick<Clock, 'monotonicMs'>) {
+    this.#clock = clock;
+  }
+
+  brokerFor(route: TopicRoute, liteTopic: string): string | undefined {
+    return this.queueFor(route, liteTopic)?.brokerName;
+  }
+
+  /** Chooses the queue for a lite topic. The same rule applies to message groups. */
+  queueFor(route: TopicRoute, key: string): MessageQueue | undefined {
+    const ms = this.#clock.monotonicMs();
+    const groups = this.#seen.get(route.topic) ?? new Map<string, Seen>();
+    this.#seen.set(route.topic, groups);
+    for (const queues of route.queues) groups.set(queues.brokerName, { queues, ms });
+    for (const [name, seen] of groups) if (ms - seen.ms >= ABSENCE_MS_MAX) groups.delete(name);
+    const queues = Array.from(groups.values(), (seen) => seen.queues);
+    return queueForKey({ ...route, queues }, key);
+  }
+}
+
+/**
+ * Pins an idempotent message to one broker group. Only that group can recognize a message that it
+ * has stored already, so a retry on another group might store it twice. The messages of a lite
+ * topic are pinned too, because their order holds only within one group.
+ */
+export class BrokerPin {
+  /** Whether the producer is idempotent, or a broker has said that the topic is. */
+  isIdempotent: boolean;
+  /** The pinned broker group. Undefined as long as the message may go to any group. */
+  brokerName: string | undefined;
+  readonly #payload: SendPayload;
+
+  constructor(isIdempotent: boolean, payload: SendPayload) {
+    this.isIdempotent = isIdempotent;
+    this.#payload = payload;
+  }
+
+  noteRoute(route: TopicRoute, liteRoutes: LiteRoutes): void {
+    const { givenId, liteTopic } = this.#payload;
+    if (liteTopic !== undefined) this.brokerName ??= liteRoutes.brokerFor(route, liteTopic);
+    // The application may send its own id twice. Choose the group by id, so both sends go to one group.
+    if (this.isIdempotent && givenId !== undefined) this.brokerName ??= brokerForId(route, givenId);
+  }
+
+  /** Call it after a try that may have stored the message in `queue`. */
+  noteDoubt(queue: MessageQueue): void {
+    if (this.isIdempotent) this.brokerName = queue.brokerName;
   }
 }

@@ -33,9 +33,7 @@ import {
 import type { Session } from '../session/session.ts';
 import { unlessRefused } from '../session/unless-refused.ts';
 import { BrokerFaults } from './broker-faults.ts';
-import { BrokerPin } from './broker-pin.ts';
-import { LiteRoutes } from './lite-routes.ts';
-import { QueueChoice } from './queue-choice.ts';
+import { BrokerPin, LiteRoutes, QueueChoice } from './queue-choice.ts';
 import type { SendPayload } from './send-payload.ts';
 import { isIdempotentTopicRefusal, SendRetries } from './send-retries.ts';
 import { type Doubt, mayBeStored, UnconfirmedSend } from './unconfirmed-send.ts';

@@ -1,14 +1,26 @@
-/** The options of every kind of client. */
-
-import { type ClientCredentials, type TlsOptions } from '../../network/remoting/mod.ts';
+/**
+ * The options of every kind of client, and the arguments of its `start`.
+ *
+ * The arguments are an optional `Runtime`, then the options. Servers and simulations
+ * pass their own `Runtime`. Applications leave it out, and get one for the real machine.
+ */
+import {
+  type ClientCredentials,
+  clientTls,
+  overTls,
+  signing,
+  type TlsOptions,
+} from '../../network/remoting/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
 import {
   type Address,
   formatAddress,
   type Log,
   parseAddress,
+  type Runtime,
   splitAddresses,
 } from '../../runtime/mod.ts';
+import { consoleLog, nodeRuntimeWith } from '../../runtime/node/mod.ts';
 import type { OpenTelemetry } from '../messages/tracing.ts';
 
 export interface ClientOptions {
@@ -58,4 +70,24 @@ export function nameServerList({ nameServers }: Pick<ClientOptions, 'nameServers
   }
   if (list.length > 0) return list;
   throw new Failure('InvalidParameter', 'Cannot start without name servers: expected host:port');
+}
+
+export type StartArguments<T> = readonly [options: T] | readonly [runtime: Runtime, options: T];
+
+export function withRuntime<T extends { readonly log?: Log }>(
+  given: StartArguments<T>,
+): readonly [Runtime, T] {
+  if (given.length === 2) return given;
+  const [options] = given;
+  return [nodeRuntimeWith(options.log ?? consoleLog()), options];
+}
+
+/** Returns a `Runtime` whose clients always connect with TLS, whatever their options say. */
+export function withTls(runtime: Runtime, options: TlsOptions): Runtime {
+  return overTls(runtime, clientTls(options, runtime));
+}
+
+/** Returns a `Runtime` whose clients sign with `credentials`, unless their options name others. */
+export function withCredentials(runtime: Runtime, credentials: ClientCredentials): Runtime {
+  return signing(runtime, credentials);
 }

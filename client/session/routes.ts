@@ -5,9 +5,10 @@
  *
  * Bound: the number of topics that the application uses.
  */
+
+import { NameServerClient } from '../../network/remoting/mod.ts';
 import { type Clock, sleep, type Timer } from '../../runtime/mod.ts';
-import type { NameServers } from './name-servers.ts';
-import { findMaster, groupsThatLostMaster, type TopicRoute } from './route.ts';
+import { findMaster, groupsThatLostMaster, routeOf, type TopicRoute } from './route.ts';
 import { unlessRefused } from './unless-refused.ts';
 
 /** The first pause between lookups while a master is missing, and the factor by which it grows. */
@@ -92,5 +93,14 @@ export class Routes {
       const route = await unlessRefused(this.refresh(topic));
       if (route && groups.every((name) => findMaster(route, name) !== undefined)) return;
     }
+  }
+}
+
+/** The name servers of a cluster, with routes in the form that this library uses. */
+export class NameServers extends NameServerClient {
+  /** Undefined if no broker has the topic. */
+  async findRoute(topic: string, signal?: AbortSignal): Promise<TopicRoute | undefined> {
+    const data = await this.findRouteData(topic, signal);
+    return data && routeOf(topic, data);
   }
 }

@@ -32,9 +32,8 @@ import {
 import { NetworkError, type Runtime, type Timer } from '../../runtime/mod.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import { type Stamp, Tracing } from '../messages/tracing.ts';
-import { NameServers } from './name-servers.ts';
 import { type ClientOptions, clientIdOf, nameServerList } from './options.ts';
-import { Routes } from './routes.ts';
+import { NameServers, Routes } from './routes.ts';
 
 const POLL_MS = 30_000;
 const HEARTBEAT_MS = 30_000;

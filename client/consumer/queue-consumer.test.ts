@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { Progress } from './progress.ts';
+import { Progress } from './queue-consumer.ts';
 
 describe('Progress', () => {
   test('never passes what is not done, and reaches the end when all is', async () => {

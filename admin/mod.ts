@@ -69,7 +69,7 @@ export {
 export type { Finding, FindingRow } from './findings/finding.ts';
 export { problemTexts } from './findings/problem-texts.ts';
 export { findProblems, findTableProblems } from './findings/problems.ts';
-export { canaryAttributesOf, canaryRemovalOf, findCanaryProblem } from './groups/canary-rule.ts';
+export { canaryAttributesOf, canaryRemovalOf, findCanaryProblem } from './groups/canary.ts';
 export type { Canary, CanaryPhase } from './groups/canary-state.ts';
 export {
   applyGroupDeletion,

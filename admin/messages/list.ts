@@ -9,8 +9,8 @@ import {
   type QueueSelection,
   requireQueue,
 } from '../topics/queues.ts';
-import { readBackwards } from './backwards.ts';
 import { withPlainBodies } from './bodies.ts';
+import { readBackwards } from './scanning.ts';
 
 export interface MessageRange {
   readonly topic: string;

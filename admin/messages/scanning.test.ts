@@ -1,3 +1,4 @@
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Producer } from '../../client/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
@@ -5,7 +6,7 @@ import { SimulatedCluster } from '../../test/simulation/clusters/simulated-clust
 import { NAME_SERVER, singleBrokers } from '../../test/simulation/clusters/specs.ts';
 import { lookUpMasters } from '../brokers/masters.ts';
 import { connect } from '../connection.ts';
-import { type MessageScan, scanMessages } from './scanning.ts';
+import { type MessageScan, readBackwards, scanMessages } from './scanning.ts';
 
 test('the pages of a scan have each selected message once, in the order of time', () =>
   SimulatedCluster.run(singleBrokers(2), async ({ runtime }) => {
@@ -58,3 +59,23 @@ test('the pages of a scan have each selected message once, in the order of time'
     ]);
     await expect(scanAll({ sql: 'index <' })).rejects.toThrow('Cannot read the SQL92 filter');
   }));
+
+test('the last messages are found in a few reads, however large the holes are', () =>
+  fc.assert(
+    fc.property(
+      fc.array(fc.oneof(fc.constant(1), fc.integer({ min: 1, max: 1e9 })), { size: 'medium' }),
+      fc.integer({ min: 1, max: 8 }),
+      async (steps, count) => {
+        let end = 0;
+        const all = steps.map((step) => ({ queueOffset: (end += step) }));
+        let reads = 0;
+        const found = await readBackwards({ from: 0, to: end + 1e6, count }, (range) => {
+          reads++;
+          const inside = all.filter(({ queueOffset: at }) => at >= range.from && at < range.to);
+          return Promise.resolve(inside.slice(0, range.count));
+        });
+        expect(found).toEqual(all.slice(-count));
+        expect(reads).toBeLessThan(200);
+      },
+    ),
+  ));

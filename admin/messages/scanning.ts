@@ -3,7 +3,6 @@
  * messages that pass a filter. Each call is limited in messages, bytes and time, and returns where to
  * continue. To save memory, a message is reduced to the result of the caller's `keep` function.
  */
-
 import {
   type OffsetRange,
   type QueueStatus,
@@ -19,7 +18,6 @@ import {
 import { inParallel } from '../../runtime/mod.ts';
 import type { Masters } from '../brokers/masters.ts';
 import { offsetAt } from '../topics/queues.ts';
-import { readBackwards } from './backwards.ts';
 import { withPlainBody } from './bodies.ts';
 
 const BUDGET = { messages: 20_000, bytes: 64 * 2 ** 20, ms: 1000 };
@@ -260,4 +258,34 @@ function requireExpression(sql: string): ReturnType<typeof readExpression> {
     if (!(error instanceof FilterSyntaxError)) throw error;
     throw new Failure('InvalidParameter', `Cannot read the SQL92 filter: ${error.message}`);
   }
+}
+
+const GROWTH = 4;
+
+/**
+ * Reads the last messages before an offset. Brokers read only forwards, and a compacted queue may have
+ * gaps of any size. So this reads ever larger ranges before the offset, until it has enough messages.
+ *
+ * The last `count` messages of the range, in order. `read` returns the first messages of a range.
+ */
+export async function readBackwards<T extends { readonly queueOffset: number }>(
+  { from: start, to: end, count }: Required<OffsetRange>,
+  read: (range: OffsetRange) => Promise<readonly T[]>,
+): Promise<T[]> {
+  let found: T[] = [];
+  let to = end;
+  let width = count;
+  while (found.length < count && to > start) {
+    const from = Math.max(start, to - width);
+    const all = await read({ from, to, count: count + 1 });
+    const some = all.filter(({ queueOffset }) => queueOffset >= from);
+    // The read has hit its limit and may have missed the last messages of the range. Halve the range.
+    if (some.length > count) width = Math.floor((to - from) / 2);
+    else {
+      found = [...some, ...found];
+      to = from;
+      width *= GROWTH;
+    }
+  }
+  return found.slice(-count);
 }

@@ -8,11 +8,11 @@ import type { Connection } from '../connection.ts';
 import type { Finding } from '../findings/finding.ts';
 import {
   applyCanaryChange,
+  CANARY_TIMEOUT_SECONDS,
   type CanaryPreview,
   previewCanaryEnd,
   previewCanaryStart,
 } from '../groups/canary.ts';
-import { CANARY_TIMEOUT_SECONDS } from '../groups/canary-rule.ts';
 import {
   applyGroupDeletion,
   createGroup,

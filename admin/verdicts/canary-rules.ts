@@ -4,7 +4,7 @@
  */
 import { type MessageQueue, showQueue } from '../../client/mod.ts';
 import { type ConsumerVersion, versionOfClient } from '../../protocol/bodies/mod.ts';
-import { canaryAttributesOf } from '../groups/canary-rule.ts';
+import { canaryAttributesOf } from '../groups/canary.ts';
 import {
   type Canary,
   type CanaryQueue,

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { Latencies } from './latencies.ts';
+import { Latencies } from './load.ts';
 
 test('a percentile is at most 2 % above the true one', async () => {
   const durations = fc.array(fc.double({ min: 0.001, max: 3_600_000, noNaN: true }), {

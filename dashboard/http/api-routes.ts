@@ -1,5 +1,5 @@
 /** Serves the table of routes. Every request passes the same checks: login, read-only, input, role. */
-import { Readable } from 'node:stream';
+import { finished, Readable, type Writable } from 'node:stream';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { findMismatch } from '../../admin/shapes/mod.ts';
 import type { Clock, Runtime } from '../../runtime/mod.ts';
@@ -7,7 +7,6 @@ import { ApiError, apiErrorOf } from '../api/api-error.ts';
 import type { Audit } from '../login/audit.ts';
 import type { Person } from '../login/person.ts';
 import { authorize, type Call, type CallOf, type Download, type Route } from '../routes/route.ts';
-import { BodyDownloads } from './body-downloads.ts';
 import type { Gate } from './gate.ts';
 
 /** An event stream ends after this time, so that none is kept for a browser that has vanished. */
@@ -114,4 +113,56 @@ function send(reply: FastifyReply, { contentType, fileName, body }: Download, ru
     }
   }
   return reply.send(Readable.from(contained(), { highWaterMark: 1 }));
+}
+
+const RUNNING_MAX = 2;
+const CHECK_MS = 1000;
+const STALLED_MS = 30_000;
+
+interface Running {
+  readonly reply: Writable;
+  /** How long the reply has had bytes that the browser does not read. */
+  waitedMs: number;
+}
+
+/**
+ * Limits the downloads of messages that run at the same time. Each holds a decompressed body and its
+ * copies until the browser has read them. Two exports of the largest bodies use most of 512 MiB.
+ * If all places are taken, a download whose browser has stopped reading loses its place.
+ */
+export class BodyDownloads {
+  readonly #clock: Pick<Clock, 'every'>;
+  readonly #running = new Set<Running>();
+
+  constructor(clock: Pick<Clock, 'every'>) {
+    this.#clock = clock;
+  }
+
+  /** Takes a place until `reply` ends. Throws `Busy` if there is none. */
+  admit(reply: Writable): void {
+    if (this.#running.size >= RUNNING_MAX) this.#endStalled();
+    const download: Running = { reply, waitedMs: 0 };
+    this.#running.add(download);
+    const timer = this.#clock.every(CHECK_MS, () => {
+      download.waitedMs = reply.writableLength > 0 ? download.waitedMs + CHECK_MS : 0;
+    });
+    reply.on('drain', () => {
+      download.waitedMs = 0;
+    });
+    finished(reply, () => {
+      timer.cancel();
+      this.#running.delete(download);
+    });
+  }
+
+  #endStalled(): void {
+    const stalled = [...this.#running].find(({ waitedMs }) => waitedMs >= STALLED_MS);
+    if (stalled === undefined) {
+      const reason = `${RUNNING_MAX} downloads are running. Try again when one has ended`;
+      throw new ApiError('Busy', `Cannot download now: ${reason}`);
+    }
+    this.#running.delete(stalled);
+    // A destroyed connection keeps a part of an export from looking like a complete file.
+    stalled.reply.destroy();
+  }
 }

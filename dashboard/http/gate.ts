@@ -5,14 +5,14 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { type AddressRange, listOf, parseRange } from '../../network/access/mod.ts';
+import { type AddressRange, isInRanges, listOf, parseRange } from '../../network/access/mod.ts';
+import { findIp, formatIp } from '../../protocol/mod.ts';
 import type { Log } from '../../runtime/mod.ts';
 import { ApiError } from '../api/api-error.ts';
 import { type DashboardConfig, hasLogin } from '../config.ts';
 import { Person } from '../login/person.ts';
 import { type Proof, SESSION_MS, type Sessions } from '../login/sessions.ts';
 import { isLoopback } from '../loopback.ts';
-import { clientAddressOf } from './client-address.ts';
 
 const LOCAL_PERSON = new Person('local', [{ role: 'admin' }]);
 /** A proxy that hides its clients' addresses is logged once. At most this many proxies are logged. */
@@ -138,4 +138,34 @@ export class Gate {
 /** The name includes the port, because browsers share cookies between the ports of a host. */
 function cookieName({ port }: FastifyRequest): string {
   return `gantry-session-${port ?? ''}`;
+}
+
+/** Some proxies add the port, for example the Application Gateway of Azure. */
+const WITH_PORT = /^(?:\[(.+)\]|([\d.]+))(?::\d+)?$/;
+
+const NOT_LISTED =
+  'X-Forwarded-For is ignored: if this peer is your proxy, add it to trustedProxies';
+const NO_PERSON =
+  'X-Forwarded-For names nobody behind this peer of trustedProxies: if it is your proxy, let it set that header';
+
+/**
+ * Finds the client's IP address behind proxies. Each proxy appends the address of its peer to
+ * `X-Forwarded-For`, but a browser can put anything before those entries. So the list is read from the
+ * end, and only as far as trusted proxies have written it.
+ *
+ * If a `warning` is returned, `client` may be the address of a proxy that many people share.
+ */
+export function clientAddressOf(
+  peer: string,
+  forwardedFor: string,
+  proxies: readonly AddressRange[],
+): { readonly client: string; readonly warning?: string } {
+  let client = peer;
+  for (const entry of forwardedFor.split(',').filter(Boolean).toReversed()) {
+    if (!isInRanges(client, proxies)) return { client, warning: NOT_LISTED };
+    const address = findIp(entry.trim().replace(WITH_PORT, '$1$2'));
+    if (address === undefined) break;
+    client = formatIp(address);
+  }
+  return isInRanges(client, proxies) ? { client, warning: NO_PERSON } : { client };
 }

@@ -1,23 +1,29 @@
 /** The HTTP server: its limits, the headers of every answer, and error handling. */
+
+import { createHash } from 'node:crypto';
 import type { Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
+import { Readable } from 'node:stream';
+import { gzipSync } from 'node:zlib';
 import cookies from '@fastify/cookie';
 import { type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from 'fastify';
 import {
   type Address,
   AssertionError,
+  type Clock,
+  type Disk,
   formatAddress,
   NetworkError,
   type Runtime,
+  readBytes,
 } from '../../runtime/mod.ts';
 import { ApiError, apiErrorOf, messageOf, STATUS_OF_CODE } from '../api/api-error.ts';
 import type { DashboardMeter } from '../metrics.ts';
 import { openApiOf } from '../routes/open-api.ts';
 import { type ApiParts, addApiRoutes, findSender } from './api-routes.ts';
-import { endStreamsWithLogin } from './ending-streams.ts';
+import type { Gate } from './gate.ts';
 import type { HttpsCertificate } from './https-certificate.ts';
 import { addLoginRoutes, type LoginParts } from './login-routes.ts';
-import { addPageFiles } from './page-files.ts';
 
 /** The Content Security Policy: only the dashboard's own origin, and no script may write HTML. */
 const POLICY = [
@@ -133,4 +139,46 @@ function answerError(
   }
   reply.removeHeader('content-disposition');
   return reply.code(STATUS_OF_CODE[code]).type('application/json').send({ code, message });
+}
+
+const TYPES: Readonly<Record<string, string>> = {
+  html: 'text/html; charset=utf-8',
+  js: 'text/javascript; charset=utf-8',
+  css: 'text/css; charset=utf-8',
+  svg: 'image/svg+xml',
+};
+
+/** Serves the page's few files from memory. A request's path is never used to access the disk. */
+function addPageFiles(server: FastifyInstance, disk: Disk, folder: string): void {
+  const names = disk.list(folder).map(({ name }) => name);
+  if (!names.includes('index.html')) {
+    throw new Error(`Cannot serve the dashboard: ${folder} has no page; run \`npm run build\``);
+  }
+  for (const name of names) {
+    const type = TYPES[name.slice(name.lastIndexOf('.') + 1)];
+    if (type === undefined) continue;
+    const plain = readBytes(disk, `${folder}/${name}`);
+    const compressed = gzipSync(plain, { level: 9 });
+    const etag = `W/"${createHash('sha256').update(plain).digest('base64url')}"`;
+    server.get(name === 'index.html' ? '/' : `/${name}`, ({ headers }, reply) => {
+      reply.type(type).headers({ etag, 'cache-control': 'no-cache', vary: 'accept-encoding' });
+      if (headers['if-none-match'] === etag) return reply.code(304).send();
+      if (headers['accept-encoding']?.includes('gzip') !== true) return reply.send(plain);
+      return reply.header('content-encoding', 'gzip').send(compressed);
+    });
+  }
+}
+
+const CHECK_MS = 100;
+
+/** Breaks off a live view or an export when its login ends, or when the person's roles change. */
+function endStreamsWithLogin(server: FastifyInstance, gate: Gate, clock: Clock): void {
+  server.addHook('onSend', async (request, { raw }, payload) => {
+    if (!(payload instanceof Readable) || raw.destroyed) return;
+    // A destroyed connection keeps a part of an export from looking like a complete file.
+    const timer = clock.every(CHECK_MS, () => {
+      if (!gate.isLoginUnchanged(request)) raw.destroy();
+    });
+    raw.once('close', () => timer.cancel());
+  });
 }

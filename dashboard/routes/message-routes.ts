@@ -1,8 +1,16 @@
 /** The routes for stored messages: lists, search, one message and its life, dead letters, exports. */
+
 import { failuresOf, originOf, withPlainBody } from '../../admin/mod.ts';
 import { placeFields } from '../../admin/operations/mod.ts';
 import { name, oneOf, optional, strict, text } from '../../admin/shapes/mod.ts';
-import { deadLetterTopic, PROPERTY } from '../../protocol/mod.ts';
+import {
+  deadLetterTopic,
+  findContextText,
+  isSampled,
+  PROPERTY,
+  type PropertyLookup,
+  parseContext,
+} from '../../protocol/mod.ts';
 import * as answers from '../api/answers/messages.ts';
 import { viewOf } from '../bodies/body-views.ts';
 import { EXPORT_FORMATS } from '../bodies/export-formats.ts';
@@ -18,7 +26,6 @@ import {
 } from './message-lists.ts';
 import { requireMessage } from './message-place.ts';
 import { searchMessages } from './message-search.ts';
-import { traceOf } from './message-trace.ts';
 import { type Route, route } from './route.ts';
 
 const PLACE = '/messages/:topic/:brokerName/:queueId/:queueOffset';
@@ -195,3 +202,12 @@ export const messageRoutes: readonly Route[] = [
     },
   }),
 ];
+
+/** Links a message to its OpenTelemetry trace. Only a valid 32-digit trace id is put into the link. */
+export function traceOf(properties: PropertyLookup, template: string) {
+  const text = findContextText(properties) ?? '';
+  const id = parseContext(text)?.traceId;
+  if (id === undefined) return null;
+  const isShown = template !== '' && isSampled(Buffer.from(text), 0, text.length, 1);
+  return { id, url: isShown ? template.replaceAll('{traceId}', id) : null };
+}

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { loadConfig } from '../../runtime/config/mod.ts';
 import { dashboardSchema } from '../config.ts';
-import { traceOf } from './message-trace.ts';
+import { traceOf } from './message-routes.ts';
 
 const id = '0af7651916cd43dd8448eb211c80319c';
 const TEMPLATE = 'https://traces.example.com/?id={traceId}&again={traceId}';

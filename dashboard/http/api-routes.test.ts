@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { PassThrough } from 'node:stream';
 import { expect, test } from 'vitest';
 import type { Timer } from '../../runtime/mod.ts';
-import { BodyDownloads } from './body-downloads.ts';
+import { BodyDownloads } from './api-routes.ts';
 
 function twoDownloads() {
   const checks = new Set<() => void>();

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parseRange } from '../../network/access/mod.ts';
-import { clientAddressOf } from './client-address.ts';
+import { clientAddressOf } from './gate.ts';
 
 const PROXIES = ['10.0.0.0/8', 'fd00::/8'].flatMap((text) => parseRange(text) ?? []);
 

@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { ManifestError } from './manifest-error.ts';
-import { type Components, readManifest } from './manifest-file.ts';
+import { type Components, ManifestError, readManifest } from './manifest-file.ts';
 
 const read = (text: string): Components => readManifest(text, { file: 'it.yaml' });
 

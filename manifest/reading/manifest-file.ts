@@ -2,7 +2,16 @@
  * Reads a manifest file, which is YAML with one or more documents, and turns each RocketMQCluster into
  * its components. The result has all defaults. Fields that would have no effect are refused.
  */
-import { type Document, isMap, type LineCounter } from 'yaml';
+import {
+  type Document,
+  isMap,
+  isScalar,
+  isSeq,
+  type LineCounter,
+  type Node,
+  type Pair,
+  type YAMLMap,
+} from 'yaml';
 import { findNearest } from '../../runtime/config/mod.ts';
 import { parseYaml } from '../../runtime/config/yaml/mod.ts';
 import type { Reference } from '../fields/references.ts';
@@ -16,8 +25,6 @@ import { type Proxy, proxyNameServers } from '../kinds/proxy.ts';
 import type { RocketMQCluster } from '../kinds/rocketmq-cluster.ts';
 import type { Problem } from '../schema/check.ts';
 import { type KeyChecks, settingsProblems } from './config-keys.ts';
-import { type Place, placeOf } from './line-and-column.ts';
-import { ManifestError, type ManifestProblem } from './manifest-error.ts';
 import { readKind } from './read-object.ts';
 
 export interface Components {
@@ -219,4 +226,84 @@ function member(value: unknown, name: string): unknown {
   return typeof value === 'object' && value !== null
     ? (value as Record<string, unknown>)[name]
     : undefined;
+}
+
+export interface ManifestProblem {
+  /** The position, such as `cluster.yaml:12:7`. */
+  readonly place: string;
+  /** `spec.brokerSets[0].replicas`; empty for the file or document as a whole. */
+  readonly path: string;
+  readonly message: string;
+}
+
+/** All problems of a manifest file, each with its position. */
+export class ManifestError extends Error {
+  override readonly name = 'ManifestError';
+  readonly problems: readonly ManifestProblem[];
+
+  constructor(file: string, problems: readonly ManifestProblem[]) {
+    const count = problems.length === 1 ? '1 error' : `${problems.length} errors`;
+    const lines = problems.map(({ place, path, message }) => {
+      return `  ${place}: ${path === '' ? message : `${path}: ${message}`}`;
+    });
+    super(`Cannot use ${file}: ${count}\n${lines.join('\n')}`);
+    this.problems = problems;
+  }
+}
+
+interface Place {
+  readonly line: number;
+  readonly column: number;
+}
+
+/**
+ * The line and column of the value at `path`, or of its key if `atKey` is true. If the field is
+ * missing, the
+ * position of the innermost block that exists.
+ */
+function placeOf(
+  document: Document.Parsed,
+  lines: LineCounter,
+  path: string,
+  atKey: boolean,
+): Place {
+  let node: unknown = document.contents;
+  let offset = startOf(node) ?? 0;
+  for (const step of path.match(/[^.[\]]+/g) ?? []) {
+    const next = memberOf(node, step);
+    if (next === undefined) break;
+    node = next.value;
+    // For a map or list, point to its key, because that is where a person sees the block begin.
+    const valueStart = isMap(node) || isSeq(node) ? undefined : startOf(node);
+    offset = (atKey ? undefined : valueStart) ?? next.keyStart ?? startOf(node) ?? offset;
+  }
+  const { line, col } = lines.linePos(offset);
+  return { line, column: col };
+}
+
+function memberOf(
+  node: unknown,
+  step: string,
+): { readonly value: unknown; readonly keyStart?: number | undefined } | undefined {
+  if (isSeq(node)) {
+    const value = node.items[Number(step)];
+    return value === undefined ? undefined : { value, keyStart: startOf(value) };
+  }
+  if (!isMap(node)) return undefined;
+  const pair = pairsOf(node).get(step);
+  return pair && { value: pair.value, keyStart: startOf(pair.key) };
+}
+
+/** Cached, because each key of a large block may have a problem. */
+const pairsByKey = new WeakMap<YAMLMap, ReadonlyMap<string, Pair>>();
+
+function pairsOf(block: YAMLMap): ReadonlyMap<string, Pair> {
+  const nameOf = ({ key }: Pair): string => String(isScalar(key) ? key.value : key);
+  const pairs = pairsByKey.get(block) ?? new Map(block.items.map((pair) => [nameOf(pair), pair]));
+  pairsByKey.set(block, pairs);
+  return pairs;
+}
+
+function startOf(node: unknown): number | undefined {
+  return (node as Node | null | undefined)?.range?.[0];
 }

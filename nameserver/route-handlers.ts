@@ -1,5 +1,4 @@
 /** Handles requests for routes, and requests of tools that change routes. */
-
 import {
   type Handlers,
   type Request,
@@ -7,12 +6,12 @@ import {
   TurnQueue,
 } from '../network/remoting/mod.ts';
 import { STANDARD_JSON_VERSION, topicList, topicRouteData } from '../protocol/bodies/mod.ts';
-import { Failure, nameServerRequests } from '../protocol/mod.ts';
+import { Failure, NEAREST_NEIGHBOURS, nameServerRequests } from '../protocol/mod.ts';
 import { take } from '../runtime/mod.ts';
+import { type BrokerGroup, compareGroups } from './broker-group.ts';
 import { externalMembers, findExternalAddresses, type Members } from './external-port.ts';
 import { GuessedRoutes } from './guessed-routes.ts';
 import { ORDER_TOPIC_CONFIG } from './kv-config.ts';
-import { findNeighbours } from './neighbours.ts';
 import type { NameServerParts } from './parts.ts';
 import {
   findRoute,
@@ -29,6 +28,7 @@ import {
   type UnitKind,
   unitTopics,
 } from './route-lists.ts';
+import type { Routes } from './routes.ts';
 
 type Table = typeof nameServerRequests;
 type RouteRequest = Request<Table, 'GET_ROUTEINFO_BY_TOPIC'>;
@@ -182,4 +182,42 @@ function requireEnabled(enabled: boolean): void {
 
 function topicListAnswer(names: readonly string[]): { readonly body: Buffer } {
   return { body: topicList.encode({ topicList: names }) };
+}
+
+/** In a cluster up to this size, all groups are neighbours. */
+const SMALL_CLUSTER_GROUPS = 16;
+
+/**
+ * Chooses the few broker groups from which a group copies users: its *neighbours* (ADR 77). The groups
+ * of a cluster form a circle, sorted by name. The neighbours of a group are at the distances 1, 2, 3,
+ * 4, 8, 16 and so on. With 1,000 groups, each asks 11 others, and a change reaches all in at most ten
+ * steps.
+ *
+ * Returns the neighbours of a group, and the group itself if it is registered.
+ */
+export function findNeighbours(routes: Routes, cluster: string, brokerName: string): Members {
+  const all = routes.sortedGroups;
+  const start = countWhile(all, (group) => group.cluster < cluster);
+  const count = countWhile(all, (group) => group.cluster <= cluster) - start;
+  const own = countWhile(all, (group) => compareGroups(group, { cluster, brokerName }) <= 0) - 1;
+  const nearest = count <= SMALL_CLUSTER_GROUPS ? count : NEAREST_NEIGHBOURS;
+  const groups = new Map<string, BrokerGroup>();
+  for (let distance = 0; distance < count; distance += distance < nearest ? 1 : distance) {
+    const group = all[start + ((own - start + count + distance) % count)];
+    if (group !== undefined) groups.set(group.brokerName, group);
+  }
+  const clusters = new Map([[cluster, new Set(groups.keys())]]);
+  return { groups, clusters, departed: routes.departed };
+}
+
+/** Counts the groups for which `isBefore` holds, by binary search. They must come first in `groups`. */
+function countWhile(groups: readonly BrokerGroup[], isBefore: (group: BrokerGroup) => boolean) {
+  let low = 0;
+  let high = groups.length;
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (isBefore(groups[middle] as BrokerGroup)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
 import { topicQueueMappingInfo } from '../protocol/bodies/mod.ts';
-import { findNeighbours } from './neighbours.ts';
+import { findNeighbours } from './route-handlers.ts';
 import { type BrokerRegistration, minId, Routes } from './routes.ts';
 
 const rules = { deleteTopicWithBrokerRegistration: false };

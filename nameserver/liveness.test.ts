@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { noticeFields, recipientsOf } from './member-notice.ts';
+import { noticeFields, recipientsOf } from './liveness.ts';
 
 const group = {
   brokerName: 'a',

@@ -5,9 +5,8 @@ import { plantBug } from '../test/fakes/planted-bug.ts';
 import { BrokerGroups } from './broker-groups.ts';
 import { Elections } from './elections.ts';
 import { LiveBrokers } from './live-brokers.ts';
-import { MasterElection } from './master-election.ts';
+import { MasterElection, StalledMasters } from './master-election.ts';
 import { RaftMembership } from './raft-membership.ts';
-import { StalledMasters } from './stalled-masters.ts';
 
 test('a command with a bug ends no controller, and the election is tried again', () =>
   withClosedCluster({ controllerCount: 3 }, async (cluster) => {

@@ -4,8 +4,8 @@ import { BrokerGroups } from './broker-groups.ts';
 import type { BrokerGroup, Command, Replica } from './commands.ts';
 import { chooseSafely, commandFor, isOutdated } from './election-rules.ts';
 import { type Heartbeat, LiveBrokers } from './live-brokers.ts';
+import { StalledMasters } from './master-election.ts';
 import { completeReplicas, safetyAfterChange } from './safety.ts';
-import { StalledMasters } from './stalled-masters.ts';
 
 function broker(brokerId: number, logState: LogState, maxOffset = 100, epoch = 3): Heartbeat {
   const log = { epoch, masterEpoch: epoch, maxOffset, confirmOffset: 0, logState };

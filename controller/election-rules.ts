@@ -99,7 +99,7 @@ export function endsTerm(group: BrokerGroup, registeredId: number): boolean {
 
 /**
  * Whether `occasion.brokerId` may be elected. Only `requested` elections need this check. For a stalled
- * master, `stalled-masters.ts` already chooses a broker with all confirmed records. In a forced
+ * master, `master-election.ts` already chooses a broker with all confirmed records. In a forced
  * election, a person may choose any broker.
  */
 function mayBeNamed(now: Situation, { brokerId }: Heartbeat, occasion: Occasion): boolean {

@@ -1,5 +1,9 @@
-/** The status in the body of each response. The status of gRPC itself stays OK. */
-
+/**
+ * The status in the body of each response. The status of gRPC itself stays OK.
+ *
+ * The status has no field for the fate of a failed send's message. A code below
+ * 50000 means that it is not stored. With the other codes, the end of the text says it.
+ */
 import {
   INTERNAL_ERROR,
   type Outgoing,
@@ -8,6 +12,7 @@ import {
 } from '../../network/remoting/mod.ts';
 import {
   Failure,
+  type Fate,
   MalformedFrame,
   type ResponseCodeName,
   responseCodeName,
@@ -153,4 +158,27 @@ export function outcomeFor(
   if (error instanceof RemoteRefusal) return error.answer;
   const code = responseCodes.SYSTEM_ERROR;
   return refusalOf(error) ?? { code, remark: statusFor(internalErrors, request, error).message };
+}
+
+const SERVER_ERRORS_FROM = 50_000;
+
+const ENDINGS: Readonly<Record<Fate, string>> = {
+  notStored: '; the message is not stored',
+  unknown: '; the message may be stored',
+};
+
+export function withFate(status: Status, fate: Fate): Status {
+  const isServerError = status.code >= SERVER_ERRORS_FROM;
+  if (!isServerError && fate === 'notStored') return status;
+  const code = isServerError ? status.code : CODE.INTERNAL_SERVER_ERROR;
+  return { code, message: status.message + ENDINGS[fate] };
+}
+
+export function fateOfStatus({ code, message }: Status): Fate {
+  return code < SERVER_ERRORS_FROM || message.endsWith(ENDINGS.notStored) ? 'notStored' : 'unknown';
+}
+
+/** The member `fate` of an error in JSON. A client's error has none, because its code says enough. */
+export function statedFate(status: Status): Fate | undefined {
+  return status.code < SERVER_ERRORS_FROM ? undefined : fateOfStatus(status);
 }

@@ -2,8 +2,7 @@
 import type { RequestHead } from '../../network/grpc/mod.ts';
 import { type ApiMessage, apiMessage, type Resource, type Status } from '../api/messages.ts';
 import type { Written } from '../api/protobuf.ts';
-import { statedFate } from '../api/send-status.ts';
-import { CODE, StatusError } from '../api/status.ts';
+import { CODE, StatusError, statedFate } from '../api/status.ts';
 import { ATTRIBUTE_PREFIX, findCloudEvent } from './cloud-events.ts';
 import {
   base64,

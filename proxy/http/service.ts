@@ -13,8 +13,7 @@ import { uniqueKeys } from '../../protocol/mod.ts';
 import { OVERLOAD_REASON, type Runtime } from '../../runtime/mod.ts';
 import type { ProxyAccess } from '../access.ts';
 import type { Resource, Status } from '../api/messages.ts';
-import { statedFate } from '../api/send-status.ts';
-import { quoted, statusFor } from '../api/status.ts';
+import { quoted, statedFate, statusFor } from '../api/status.ts';
 import type { CallLog } from '../call-log.ts';
 import { decodeJson, decodeQuery, decodeText } from './decoding.ts';
 import {

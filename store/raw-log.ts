@@ -1,7 +1,7 @@
 /** The log as replicas see it: its bytes, and where its records begin. */
 
 import type { FileRange } from '../runtime/mod.ts';
-import { EntryHeaders } from './appending/entry-headers.ts';
+import { EntryHeaders } from './appending/appender.ts';
 import { requireDiskError } from './files/store-error.ts';
 import { BLANK_BYTES, ENTRY_HEADER_BYTES, type EntryPosition } from './log/entry-layout.ts';
 import { LogScan, type ScannedRecord } from './log/log-scan.ts';

@@ -2,7 +2,6 @@
  * Appends a message: encodes it, assigns its log offset and queue offset, and registers it for
  * dispatch. This is the hottest code of the store: no allocation, no string, one copy of each byte.
  */
-
 import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
 import { assert, type Clock, changeState, failedChange } from '../../runtime/mod.ts';
 import type { Dispatch } from '../dispatch/dispatch.ts';
@@ -13,14 +12,13 @@ import {
 } from '../dispatch/dispatch-requests.ts';
 import type { LightQueues } from '../light/light-queues.ts';
 import type { CommitLog } from '../log/commit-log.ts';
-import { ENTRY_HEADER_BYTES } from '../log/entry-layout.ts';
+import { ENTRY_HEADER_BYTES, type EntryPosition, writeEntryHeader } from '../log/entry-layout.ts';
 import type { Chunk } from '../log/log-tail.ts';
 import { logOffset, queueOffset } from '../log/offsets.ts';
 import { hasQueueOffset, isRecordAt } from '../log/record-layout.ts';
 import { batchProperties } from '../queues/batch-record.ts';
 import type { StoredTopic } from '../queues/stored-topic.ts';
 import { Append, type Appended, type AppendStatus } from './append.ts';
-import type { EntryHeaders } from './entry-headers.ts';
 import type { RecordWriter } from './record-writer.ts';
 
 const NOTHING = Buffer.alloc(0);
@@ -251,5 +249,27 @@ export class Appender {
   #now(): number {
     this.#lastMs = Math.max(this.#lastMs, this.#clock.wallMs());
     return this.#lastMs;
+  }
+}
+
+/** Numbers the entries that the leader of a DLedger group appends in one term. */
+export class EntryHeaders {
+  readonly #findLast: () => EntryPosition | undefined;
+  readonly #position: { index: number; readonly term: number };
+  /** Log offset after the last entry. After a truncation or a new file, the log ends elsewhere. */
+  #end = -1;
+
+  constructor(term: number, findLast: () => EntryPosition | undefined) {
+    this.#findLast = findLast;
+    this.#position = { index: -1, term };
+  }
+
+  /** Writes the header of the entry of size `bytes` that was just encoded at the end of `chunk`. */
+  write({ start, used, view }: Chunk, bytes: number): void {
+    const position = this.#position;
+    if (start + used !== this.#end) position.index = this.#findLast()?.index ?? -1;
+    position.index++;
+    writeEntryHeader(view, used, position);
+    this.#end = start + used + bytes;
   }
 }

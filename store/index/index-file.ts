@@ -5,7 +5,6 @@
  * Entries are appended to a buffer and written many at once. Slots are changed in memory and written
  * later, page by page; until then the file's slots are out of date.
  */
-
 import {
   allocateWithView,
   readLong,
@@ -14,10 +13,12 @@ import {
   writeLong,
   writeViewLong,
 } from '../../protocol/mod.ts';
-import type { FileRange } from '../../runtime/mod.ts';
+import type { FileRange, OpenFile } from '../../runtime/mod.ts';
+import type { ColdFiles } from '../files/cold-files.ts';
 import { syncOrEnd } from '../files/fatal-sync.ts';
 import type { OpenFiles } from '../files/open-files.ts';
-import { clearingFile, type IndexBytes, type IndexDisk } from './clearing-file.ts';
+import { PAGE_BYTES } from '../files/segments.ts';
+import { requireDiskError } from '../files/store-error.ts';
 import {
   AT,
   ENTRY,
@@ -469,4 +470,45 @@ function secondsSince(begin: number, timestamp: number): number {
   if (begin <= 0) return 0;
   const seconds = Math.trunc((timestamp - begin) / 1000);
   return Math.min(Math.max(seconds, 0), 0x7fff_ffff);
+}
+
+type IndexBytes = Pick<OpenFile, 'read' | 'write'>;
+
+interface IndexDisk {
+  readonly files: OpenFiles;
+  readonly cold?: ColdFiles;
+}
+
+/**
+ * Reads an index file even if a page is unreadable. Such a page is overwritten with zeros, which refer
+ * to no message. If the page stayed unreadable, adding keys would fail, and so would all appends.
+ */
+function clearingFile({ cold, files }: IndexDisk, path: string, onCleared: () => void): IndexBytes {
+  return {
+    write: (bytes, position) => files.open(path).write(bytes, position),
+    read(into, position) {
+      if (cold?.isTrying === true) cold.requireBlocks({ path, position, bytes: into.length });
+      const file = files.open(path);
+      const count = tryRead(file, into, position);
+      if (count !== undefined) return count;
+      const size = file.size();
+      const end = Math.min(size, position + into.length);
+      for (let at = position - (position % PAGE_BYTES); at < end; at += PAGE_BYTES) {
+        const page = Buffer.alloc(Math.min(PAGE_BYTES, size - at));
+        if (tryRead(file, page, at) !== undefined) continue;
+        file.write(page.fill(0), at);
+        onCleared();
+      }
+      return file.read(into, position);
+    },
+  };
+}
+
+function tryRead(file: OpenFile, into: Buffer, position: number): number | undefined {
+  try {
+    return file.read(into, position);
+  } catch (error) {
+    requireDiskError(error);
+    return undefined;
+  }
 }

@@ -1,4 +1,5 @@
 /** Intended differences in POP. */
+import { POP_JOURNAL_TOPIC, REVIVE_GROUP } from '../../../protocol/mod.ts';
 import type { KnownDifference } from './difference.ts';
 import {
   askBroker,
@@ -76,6 +77,18 @@ export const popDifferences: readonly KnownDifference[] = [
     example: [createTopic(), createGroup(), sendMessage(), askBroker('PEEK_MESSAGE')],
   },
   {
+    reason: 'Gantry keeps pops in a journal, and writes revive notes only for those that stay open',
+    place: /rmq_sys_(?:REVIVE_LOG|pop_journal)/,
+    example: [
+      createTopic(),
+      createGroup(),
+      sendMessage(),
+      askBroker('POP_MESSAGE'),
+      // Both sides write the note of an open pop within moments, so only the journal always differs.
+      askBroker('GET_CONSUME_STATS', { consumerGroup: REVIVE_GROUP, topic: POP_JOURNAL_TOPIC }),
+    ],
+  },
+  {
     reason: 'Popped messages are lag until acknowledged, and a group gets all its offsets at once',
     place: /offsetTable|^fields\.offset$|correctionOffsets|consumeTimeSpanSet/,
     after: somePop,
@@ -122,17 +135,6 @@ export const popDifferences: readonly KnownDifference[] = [
       ),
       askBroker('DELETE_TOPIC_IN_BROKER'),
       askBroker('GET_ALL_MESSAGE_REQUEST_MODE'),
-    ],
-  },
-  {
-    reason: 'Gantry keeps pops in a journal, and writes revive notes only for those that stay open',
-    place: /rmq_sys_(?:REVIVE_LOG|pop_journal)/,
-    example: [
-      createTopic(),
-      createGroup(),
-      sendMessage(),
-      askBroker('POP_MESSAGE'),
-      askBroker('GET_TIMER_METRICS'),
     ],
   },
   {

@@ -8,7 +8,17 @@ import { addressesOf } from '../../cluster/running-cluster.ts';
 import { check } from '../../history/checker.ts';
 import type { Event, Write } from '../../history/events.ts';
 import { History } from '../../history/history.ts';
-import { at, changes, fault, got, joins, type Story, stored, tell } from '../../history/stories.ts';
+import {
+  at,
+  changes,
+  fault,
+  got,
+  joins,
+  type Story,
+  send,
+  stored,
+  tell,
+} from '../../history/stories.ts';
 import { ApiClient } from '../clients/api-client.ts';
 import { SimulatedCluster } from '../clusters/simulated-cluster.ts';
 import { findKnownFault, type KnownFaultName } from './known-faults.ts';
@@ -32,6 +42,14 @@ const backlog: Story = [
   fault({ what: 'backlog read under a quota', isHarmless: true }),
 ];
 const late: Story = [...stored('x'), got('x', { group: 'orders-replay' }), 2000, got('x')];
+const begun: Story = [
+  joins({ isOrdered: true }),
+  ...stored('x', { key: 'k' }, at(0)),
+  send('y', { key: 'k' }),
+  100,
+];
+const moved: Story = [{ type: 'acknowledged', id: 'y', place: at(0, 'b') }, got('y'), got('x')];
+const moreQueues = (askedMs: number) => fault({ what: 'more queues', askedMs });
 
 const cases: [KnownFaultName, unless: string, excused: Story, found: Story][] = [
   [
@@ -57,6 +75,12 @@ const cases: [KnownFaultName, unless: string, excused: Story, found: Story][] = 
     'the message is newer than the deletion',
     [killed, ...stored('x'), deletion, joins()],
     [killed, deletion, joins(), ...stored('x')],
+  ],
+  [
+    'a key changes its queue when queues or broker groups come and go',
+    'they come after its send has ended',
+    [...begun, moreQueues(100), ...moved],
+    [...begun, ...moved, 100, moreQueues(200)],
   ],
   [
     'a member with an older filter passes what a newer member wants',

@@ -284,10 +284,10 @@ function isBehindProxy(subscription: Subscription | undefined): boolean {
   return /^(?:grpc|http)#/.test(subscription?.first.member ?? '');
 }
 
-/** The disturbances that may have changed a route between the sends of two messages. */
+/** The disturbances that may have changed a route between two messages. A send may wait for one. */
 function listBetween(history: History, [earlier, later = earlier]: readonly Message[]) {
   const fromMs = (earlier?.send.atMs ?? 0) - STALE_MS;
-  const untilMs = later?.send.atMs ?? 0;
+  const untilMs = (later?.acknowledged ?? later?.send)?.atMs ?? 0;
   return history.all('disturbed').filter((it) => it.atMs > fromMs && it.askedMs < untilMs);
 }
 

@@ -92,6 +92,8 @@ export class Cluster {
   size = 0;
   /** Whether a promotion may have given up a part of the log. */
   hasForked = false;
+  /** Whether a broker runs on a copy of another broker's store. */
+  hasCopiedStore = false;
   /** How often all machines have slept. */
   sleeps = 0;
   modeName: ModeName = 'controllers';

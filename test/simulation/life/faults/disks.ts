@@ -65,6 +65,7 @@ export const diskFaults = {
       const [master, original, copy] = roles(cluster);
       copy.kill();
       copy.replaceDisk(original.snapshot());
+      cluster.hasCopiedStore = true;
       cluster.start(copy);
       await wait(cluster, 4000, 5000);
       master.kill();

@@ -91,8 +91,8 @@ export class TierModel implements Model {
     const countFiles = (): number => Number(info?.get('tierFiles') ?? 0);
     const isClean = (): boolean => info !== undefined && countFiles() === countAttempts();
     const isUploaded = (): boolean => info?.has('tierDueTimestamp') === false;
-    // Without epochs, a new master uploads only when it knows that the former one is silent.
-    if (!cluster.hasElections) {
+    // Without epochs, or on a copied store, a new master uploads only when the former one is silent.
+    if (!cluster.hasElections || cluster.hasCopiedStore) {
       await cluster.simulation.run(FORMER_MASTER_MS, isUploaded);
     }
     // Each damaged file of the log costs one failed upload and its pause.

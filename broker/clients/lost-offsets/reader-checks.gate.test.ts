@@ -35,7 +35,8 @@ function promote(messageModel: Model) {
     store: { writtenEnd: END, light: { find: () => queue, nextOffset: () => END } },
     topics: { find: () => undefined },
     consumers: { find: () => ({ messageModel, members }) },
-    replication: { state: { saved: {} }, epochs: { all: [] } },
+    findArchive: () => undefined,
+    replication: { takeover: { epochs: [] } },
   } as unknown as LostOffsetsParts);
   checks.start();
   const committed = () => offsets.find(PLACE.topic, PLACE.group, PLACE.queueId) ?? 0;

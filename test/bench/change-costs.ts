@@ -19,7 +19,7 @@ import { AdminWorld } from '../fakes/admin-world.ts';
 import { Running } from '../processes/running.ts';
 import { Scratch } from '../processes/scratch.ts';
 
-const GANTRY = fileURLToPath(new URL('../dist/main.js', import.meta.url));
+const GANTRY = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
 const NAME_SERVER = '127.0.0.1:9876';
 const ROUND_TRIP_MS = 5;
 const runtime = nodeRuntime();

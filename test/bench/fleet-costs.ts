@@ -12,7 +12,7 @@ import { Running } from '../processes/running.ts';
 import { Scratch } from '../processes/scratch.ts';
 import { cpuSecondsOf, memoryOf } from './machine.ts';
 
-const GANTRY = fileURLToPath(new URL('../dist/main.js', import.meta.url));
+const GANTRY = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
 const [HOST, PORT] = ['127.0.0.1', 21_711];
 const ADDRESS = `${HOST}:${PORT}`;
 const CONNECTIONS = 1000;

@@ -10,7 +10,7 @@ import { ADMIN, signedFields } from '../frames.ts';
 import { writeCertificate } from '../sides/certificate.ts';
 import { HOST, send, signedFrame, userOf } from './caller.ts';
 
-const GANTRY = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
+const GANTRY = fileURLToPath(new URL('../../../dist/main.js', import.meta.url));
 /** A new replica is in sync by then. */
 const JOIN_MS = 2000;
 const CLOSED = [

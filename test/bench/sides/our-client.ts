@@ -8,7 +8,7 @@ import type * as Client from '../../../client/mod.ts';
 import { BENCH_TOPIC } from '../frames.ts';
 import type { Answer } from './load-process.ts';
 
-const built = new URL('../../dist/client.js', import.meta.url).href;
+const built = new URL('../../../dist/client.js', import.meta.url).href;
 const { Consumer, Producer } = (await import(built)) as typeof Client;
 const [nameServers = ''] = process.argv.slice(2);
 const producer = Producer.start({ nameServers });

@@ -115,6 +115,7 @@ export {
 } from './messages/batch.ts';
 export { compress, decompress } from './messages/compression.ts';
 export * from './messages/dead-letters.ts';
+export { decompressAside } from './messages/decompress-aside.ts';
 export * from './messages/delay-levels.ts';
 export { findIp, formatIp, type Host, hostBytes, parseIp } from './messages/host.ts';
 export { type InflatingMachine, inflatedBytesMaxOf, inflateInTurn } from './messages/inflation.ts';

@@ -19,6 +19,7 @@ export interface Runtime {
   readonly random: Random;
   readonly network: Network;
   readonly disk: Disk;
+  readonly decompress: Decompress;
   readonly log: Log;
   readonly internalErrors: InternalErrors;
   /** Absent if there is only one core. */
@@ -36,3 +37,9 @@ export interface SecondThread {
   /** `onFailed` runs at most once, and never inside this call. */
   start(memory: SharedArrayBuffer, onFailed: (error: unknown) => void): { stop(): void };
 }
+
+/** Decompresses beside the event loop. `zlib` includes gzip. Rejects if the result exceeds `bytesMax`. */
+export type Decompress = (
+  bytes: Buffer,
+  how: { readonly format: 'zlib' | 'zstd'; readonly bytesMax: number },
+) => Promise<Buffer>;

@@ -1,6 +1,6 @@
 /** Counts, lists and reads dead letters. */
 import type { ReceivedMessage } from '../../client/mod.ts';
-import { deadLetterTopic, isDeadLetterTopic } from '../../protocol/mod.ts';
+import { deadLetterTopic, isDeadLetterTopic, PROPERTY } from '../../protocol/mod.ts';
 import { lookUpMasters } from '../brokers/masters.ts';
 import type { Connection } from '../connection.ts';
 import { readGroup, retrySettingsOf } from '../groups/configs.ts';
@@ -26,6 +26,8 @@ export interface DeadLetter {
   readonly givenUpTimestamp: number;
   readonly originTopic: string;
   readonly failures: number;
+  /** The handler's last error. Only our Node client reports it. It is the application's text. */
+  readonly error: string | null;
   /** The group's current retry limit on the letter's broker. Null if that broker lacks the group. */
   readonly retriesMax: number | null;
   readonly isSentAgain: boolean;
@@ -83,6 +85,7 @@ export async function listDeadLetters(
         givenUpTimestamp: givenUpMsOf(message),
         originTopic: originOf(message),
         failures: failuresOf(message),
+        error: message.properties.get(PROPERTY.ERROR) ?? null,
         retriesMax: onMaster?.config ? retrySettingsOf(onMaster.config).retries : null,
         isSentAgain: await isResent(masters, message),
       };

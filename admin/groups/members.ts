@@ -16,6 +16,7 @@ import {
   findCanaryRule,
   versionOfClient,
 } from '../../protocol/bodies/mod.ts';
+import { isRetryTopic } from '../../protocol/mod.ts';
 import { NetworkError } from '../../runtime/mod.ts';
 import {
   type BrokerProcess,
@@ -118,6 +119,15 @@ export async function readConnections(
   return found.flat();
 }
 
+/** The retries of a paused topic wait too. */
+export function isPaused(
+  state: Pick<MemberState, 'pausedTopics'> | null | undefined,
+  { topic }: { readonly topic: string },
+): boolean {
+  const paused = state?.pausedTopics;
+  return paused !== undefined && (paused.includes(topic) || isRetryTopic(topic));
+}
+
 export function isHanging(
   { unfinished, lastConsumeTimestamp }: Pick<AssignedQueue, 'unfinished' | 'lastConsumeTimestamp'>,
   nowMs: number,
@@ -181,10 +191,14 @@ function assignmentsOf(
   answers: readonly Answer[],
   nowMs: number,
 ): QueueAssignment[] {
-  const owners = new Map<string, AssignedQueue & { readonly clientId: string }>();
+  const owners = new Map<string, AssignedQueue & { clientId: string; isPaused: boolean }>();
   for (const { member, state } of answers) {
     for (const held of state?.queues ?? []) {
-      owners.set(keyOf(held), { ...held, clientId: member.clientId });
+      owners.set(keyOf(held), {
+        ...held,
+        clientId: member.clientId,
+        isPaused: isPaused(state, held),
+      });
     }
   }
   return queues.map((queue) => {
@@ -198,7 +212,7 @@ function assignmentsOf(
       lag,
       unfinished: owner?.unfinished ?? null,
       lastConsumeTimestamp: owner?.lastConsumeTimestamp ?? null,
-      isHanging: owner !== undefined && isHanging(owner, nowMs),
+      isHanging: owner?.isPaused === false && isHanging(owner, nowMs),
     };
   });
 }

@@ -282,6 +282,10 @@ const cases: Readonly<Record<string, readonly [Scene, ...VerdictKind[]]>> = {
   'a queue that one owner is giving up': [
     { members: [...sole(), member('n', { 0: { isDropped: true } })] },
   ],
+  'a member that says it is paused': [
+    { members: sole(stale, { pausedTopics: ['T'] }), queues: [behind(500, 10)] },
+    'memberPaused',
+  ],
   'a hanging member': [{ members: sole(stale), queues: [behind(500, 10)] }, 'memberHangs'],
   'a message that has just reached a long idle queue': [
     { members: sole(stale), queues: [{ ...behind(10, 10), lagMs: 20 }] },

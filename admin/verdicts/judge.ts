@@ -32,6 +32,7 @@ import {
   findHeldOffsets,
   findIdleMembers,
   findOrderWaits,
+  findPausedMembers,
   findUnacknowledged,
 } from './stuck-rules.ts';
 import { verdictTexts } from './texts.ts';
@@ -46,6 +47,7 @@ const RULES: readonly Rule[] = [
   findDuplicateIds,
   findUnownedQueues,
   findSharedQueues,
+  findPausedMembers,
   findBlockedOrder,
   findOrderWaits,
   findHeldOffsets,

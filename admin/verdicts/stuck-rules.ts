@@ -4,7 +4,7 @@
  * nothing, because in a backlog every message is old.
  */
 import { type MemberState, type PopQueueState, showQueue } from '../../client/mod.ts';
-import { HANG_MS } from '../groups/members.ts';
+import { HANG_MS, isPaused } from '../groups/members.ts';
 import {
   BEHIND_MS,
   filterOf,
@@ -44,6 +44,23 @@ interface PoppedQueue {
   readonly queue: ObservedQueue;
   readonly pop: PopQueueState;
   readonly oldest: NonNullable<PopQueueState['oldest']>;
+}
+
+/** A queue stands still if its owner has paused it. A popped queue does if all members have. */
+export function findPausedMembers({ holdersOf, members, open }: Evidence): Cause[] {
+  const popping = members.filter(({ state }) => state?.mode === 'pop');
+  const causes = open.filter(isBehind).flatMap((queue): Cause[] => {
+    const owners = new Set(holdersOf(queue).map(({ clientId }) => clientId));
+    const readers = owners.size > 0 ? members.filter((it) => owners.has(it.clientId)) : popping;
+    const ids = readers.map(({ clientId }) => clientId);
+    const [member] = ids;
+    if (member === undefined || !readers.every(({ state }) => isPaused(state, queue))) return [];
+    return [{ kind: 'memberPaused', facts: { member }, queues: [queue], members: ids }];
+  });
+  return mergeCauses(causes).map((it) => ({
+    ...it,
+    facts: { ...lagFacts(it.queues), ...it.facts },
+  }));
 }
 
 export function findBlockedOrder(evidence: Evidence): Cause[] {

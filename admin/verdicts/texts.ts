@@ -166,6 +166,13 @@ export const verdictTexts = {
     advice:
       'Members share the queues anew every 20 s. If this stays, check that all use the same allocation strategy and the same name servers.',
   },
+  memberPaused: {
+    severity: 'warning',
+    summary:
+      'The application has paused member {member}. Waiting messages: {lag}, the oldest for {lagMs}.',
+    advice:
+      'The messages are handled when the application calls resume. If you close the member, the other members take its messages.',
+  },
   messageHoldsOffset: {
     severity: 'warning',
     summary:

@@ -71,6 +71,8 @@ export interface MemberChange {
   readonly lost?: SubscriptionSet | undefined;
 }
 
+type LeaveListener = (group: string, connection: ServerConnection) => void;
+
 export interface Joining {
   readonly group: string;
   readonly consumeType: ConsumeType;
@@ -90,6 +92,7 @@ export class Consumers {
   readonly #left = new BoundedMap<string, ReadonlySet<string>>(LEFT_MAX);
   readonly #onChanged: (group: ConsumerGroup) => void;
   readonly #listeners: ((change: MemberChange) => void)[] = [];
+  readonly #leaveListeners: LeaveListener[] = [];
   /** Increases with each heartbeat, and with `noteChange`. Callers use it to renew caches. */
   changes = 0;
 
@@ -163,9 +166,15 @@ export class Consumers {
     this.#putSet(group, member, { isBinding, isWhole: false, ...former, byTopic });
   }
 
+  /** Calls `listener` when a member unregisters. Its connection stays open. */
+  observeLeaving(listener: LeaveListener): void {
+    this.#leaveListeners.push(listener);
+  }
+
   leave(group: string, connection: ServerConnection): void {
     const found = this.#groups.get(group);
     if (found !== undefined) this.#drop(found, connection, undefined);
+    for (const listener of this.#leaveListeners) listener(group, connection);
   }
 
   disconnect(connection: ServerConnection): void {

@@ -98,6 +98,11 @@ export class HeldRequests<T extends HeldRequest> {
     this.#giveUp(this.#byConnection.get(connection) ?? []);
   }
 
+  /** Answers some of a connection's held requests. */
+  giveUpSome(connection: ClientConnection, isMeant: (request: T) => boolean): void {
+    this.#giveUp(this.#byConnection.get(connection)?.values().filter(isMeant) ?? []);
+  }
+
   giveUpAll(): void {
     for (const { requests } of this.#deadlines.values()) this.#giveUp(requests);
   }

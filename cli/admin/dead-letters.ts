@@ -69,7 +69,7 @@ export const deadLetterCommands: CommandTable = {
   }),
 };
 
-const BODY_LENGTH_MAX = 40;
+const CELL_LENGTH_MAX = 40;
 
 type LetterRow = MessageForm & Omit<admin.DeadLetter, 'message'>;
 
@@ -93,10 +93,8 @@ const letterColumns: Columns<LetterRow> = {
   WHY: showReason,
   'SENT AGAIN': ({ isSentAgain }) => showYesOrNo(isSentAgain),
   KEYS: ({ keys }) => showText(keys.join(' ') || '-'),
-  BODY: (row) => {
-    const text = bodyLine(row);
-    return text.length <= BODY_LENGTH_MAX ? text : `${text.slice(0, BODY_LENGTH_MAX)}…`;
-  },
+  BODY: (row) => shorten(bodyLine(row)),
+  ERROR: ({ error }) => shorten(showText(error ?? '-')),
 };
 
 export async function countDeadLetters(invocation: Invocation): Promise<void> {
@@ -129,6 +127,10 @@ export async function viewDeadLetter(
     admin.requireDeadLetters(it, group, id),
   );
   if (first !== undefined) await showOrSave(invocation, [first, ...others], save);
+}
+
+function shorten(text: string): string {
+  return text.length <= CELL_LENGTH_MAX ? text : `${text.slice(0, CELL_LENGTH_MAX)}…`;
 }
 
 /** Describes why the letter is dead. A consumer may give up before the group's retry limit. */

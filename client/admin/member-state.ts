@@ -47,6 +47,8 @@ export interface MemberState {
   /** `push` and `pull` members own their queues. `pop` members share all queues. */
   readonly mode: 'push' | 'pull' | 'pop';
   readonly isOrdered: boolean;
+  /** The topics that the application has paused. Only our client reports them. */
+  readonly pausedTopics?: readonly string[];
 }
 
 export async function readMemberState(
@@ -89,5 +91,6 @@ export async function readMemberState(
     protocol: isGrpc ? 'grpc' : 'remoting',
     mode: isGrpc || info.mqPopTable.size > 0 ? 'pop' : assignedMode,
     isOrdered: properties.get('PROP_CONSUMEORDERLY') === 'true',
+    ...(info.pausedTopics && { pausedTopics: info.pausedTopics }),
   };
 }

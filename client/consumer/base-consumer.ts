@@ -26,6 +26,11 @@ export abstract class BaseConsumer implements AsyncDisposable, AsyncIterable<Rec
     return this.#member.session.clientId;
   }
 
+  /** The topics that are paused now. */
+  get paused(): string[] {
+    return this.#member.handling.pauses.topics;
+  }
+
   /**
    * Iterates over the messages, for a consumer without `onMessage`. A message is done when the loop
    * asks for the next one. If you leave the loop, its current message is not done. The loop ends when
@@ -55,7 +60,23 @@ export abstract class BaseConsumer implements AsyncDisposable, AsyncIterable<Rec
     return sendReply(this.#member, request, reply);
   }
 
-  /** Stops taking messages, waits for running handlers, saves the progress and leaves the group. */
+  /**
+   * Pauses these subscribed topics, or all. After this call no handler begins and no loop gets a message,
+   * until `resume`. The member stays in its group, and keeps its queues, locks and messages.
+   */
+  pause(topics?: readonly string[]): void {
+    this.#member.handling.pauses.pause(topics);
+  }
+
+  /** Ends the pause of these subscribed topics, or of all. */
+  resume(topics?: readonly string[]): void {
+    this.#member.handling.pauses.resume(topics);
+  }
+
+  /**
+   * Stops taking messages, waits up to `graceMs` for running handlers, saves the progress and leaves the
+   * group. Unfinished messages go to another member, and no retry is counted.
+   */
   close(): Promise<void> {
     this.#closing ??= this.#close();
     return this.#closing;
@@ -73,7 +94,7 @@ export abstract class BaseConsumer implements AsyncDisposable, AsyncIterable<Rec
   protected abstract stop(): Promise<void>;
 
   async #close(): Promise<void> {
-    this.#member.handling.inbox?.close();
+    this.#member.handling.close();
     await this.stop();
     await this.#member.leave();
   }

@@ -5,13 +5,13 @@
  * Delivery is at least once. If a handler fails, the message is sent back to its broker and delivered
  * again later. If a member dies, its unfinished messages are delivered to another member.
  */
+import { resetOffsets } from '../../protocol/bodies/mod.ts';
 import { type Command, clientRequests, Failure } from '../../protocol/mod.ts';
 import type { Runtime, Timer } from '../../runtime/mod.ts';
-import type { MessageQueue } from '../messages/message.ts';
+import { type MessageQueue, showQueue } from '../messages/message.ts';
 import { started } from '../session/abortable.ts';
 import { type StartArguments, withRuntime } from '../session/options.ts';
 import { BaseConsumer } from './base-consumer.ts';
-import { deliverInOrder, deliverTogether } from './delivery.ts';
 import { Member } from './member.ts';
 import type { MemberOptions, MessageHandler } from './member-options.ts';
 import { type OffsetStore, QueueConsumer } from './queue-consumer.ts';
@@ -134,10 +134,25 @@ export class Consumer extends BaseConsumer {
     await this.#rebalancer.stop();
   }
 
-  #onNotice({ code }: Command): boolean {
-    if (code !== clientRequests.NOTIFY_CONSUMER_IDS_CHANGED.code) return false;
-    void this.#rebalancer.rebalance();
+  #onNotice(command: Command): boolean {
+    const { NOTIFY_CONSUMER_IDS_CHANGED, RESET_CONSUMER_CLIENT_OFFSET } = clientRequests;
+    if (command.code === NOTIFY_CONSUMER_IDS_CHANGED.code) void this.#rebalancer.rebalance();
+    else if (command.code !== RESET_CONSUMER_CLIENT_OFFSET.code) return false;
+    else void this.#reset(command).catch(this.#member.report);
     return true;
+  }
+
+  /** RocketMQ's broker leaves a reset to the members if it has `useServerSideResetOffset=false`. */
+  async #reset({ body, fields }: Command): Promise<void> {
+    if (fields['group'] !== this.#member.group) return;
+    const { offsetTable } = resetOffsets.decode(body);
+    const offsets = new Map(Array.from(offsetTable, ([queue, at]) => [showQueue(queue), at]));
+    await Promise.all(
+      this.#rebalancer.queues.map(async (consumer) => {
+        const offset = offsets.get(showQueue(consumer.queue));
+        if (offset !== undefined && offset >= 0) await consumer.resetTo(offset);
+      }),
+    );
   }
 
   #startQueue(subscription: Subscription, queue: MessageQueue): QueueConsumer {
@@ -156,13 +171,14 @@ export class Consumer extends BaseConsumer {
       ownOffsets: this.#ownOffsets,
       orders: this.#orders,
       lock: mayLock ? new QueueLock(member, queue, this.#end.signal) : undefined,
-      deliver: (messages, delivery, isOrdered) =>
-        (isOrdered ? deliverInOrder : deliverTogether)(member, messages, delivery),
+      member,
+      closed: this.#end.signal,
       onError: onError ?? member.warnIfLasting,
     });
   }
 
   async #commit(): Promise<void> {
-    await Promise.allSettled(this.#rebalancer.queues.map((queue) => queue.commit()));
+    const { queues } = this.#rebalancer;
+    await Promise.allSettled(queues.flatMap((queue) => [queue.commit(), queue.relieve()]));
   }
 }

@@ -1,9 +1,10 @@
 /**
  * Delivers the messages of one pull, either concurrently or in order. Both functions resolve when every
- * message is done, or was abandoned because the member has lost the queue.
+ * message is done, was given up because the member has lost the queue, or is retried in the background.
  */
 import { sleep } from '../../runtime/mod.ts';
 import type { MessageQueue, ReceivedMessage } from '../messages/message.ts';
+import { failedWith } from './hand-back.ts';
 import { type Hold, retried } from './handling.ts';
 import { LEFT } from './inbox.ts';
 import type { Member } from './member.ts';
@@ -16,16 +17,23 @@ export interface Delivery {
   readonly hold: Hold;
   /** Called when the message is consumed, or was sent back to the broker. */
   readonly onDone: (message: ReceivedMessage) => void;
+  /** False if the broker has the message back, although its handler still runs. */
+  readonly isOpen: (message: ReceivedMessage) => boolean;
   /** Called each time an ordered message fails. */
   readonly onFailure: () => void;
+  /** Called with the retries of a message that could not be sent back. */
+  readonly onBackground: (retries: Promise<void>) => void;
 }
 
+/** Calls `onBegun` if all messages have begun or are paused, and some are unfinished. */
 export function deliverTogether(
   member: Member,
   messages: readonly ReceivedMessage[],
   delivery: Delivery,
+  onBegun: () => void,
 ): Promise<void> {
-  return member.handling.pool.run(messages, (message) => deliver(member, message, delivery));
+  const handle = (message: ReceivedMessage) => deliver(member, message, delivery);
+  return member.handling.pool.run({ messages, signal: delivery.hold.signal, handle, onBegun });
 }
 
 export async function deliverInOrder(
@@ -33,7 +41,8 @@ export async function deliverInOrder(
   messages: readonly ReceivedMessage[],
   { hold, onDone, onFailure, queue }: Delivery,
 ): Promise<void> {
-  const bury = (message: ReceivedMessage) => member.handBack('reject', message, queue);
+  const bury = (message: ReceivedMessage, error: unknown) =>
+    member.handBack('reject', message, queue, failedWith(error));
   for (const message of messages) {
     if (!(await member.handling.attemptInPlace(message, hold, { bury, onFailure }))) return;
     onDone(message);
@@ -46,13 +55,11 @@ function deliver(
   message: ReceivedMessage,
   delivery: Delivery,
 ): Promise<void> | undefined {
-  const { signal } = delivery.hold;
-  if (signal.aborted) return undefined;
   let result: void | Promise<void>;
   try {
-    result = member.handling.call(message, signal);
+    result = member.handling.call(message, delivery.hold.signal);
   } catch (error) {
-    return redeliver(member, message, delivery, error);
+    return sendBack(member, message, delivery, error);
   }
   if (result === undefined) {
     delivery.onDone(message);
@@ -60,33 +67,44 @@ function deliver(
   }
   return Promise.resolve(result).then(
     () => delivery.onDone(message),
-    (error: unknown) => redeliver(member, message, delivery, error),
+    (error: unknown) => sendBack(member, message, delivery, error),
   );
 }
 
-/** Sends a failed message back to the broker. If that is not possible, calls the handler again. */
-async function redeliver(
+/** A handler that fails after its signal was aborted has only given up. The next member gets the message. */
+async function sendBack(
+  member: Member,
+  message: ReceivedMessage,
+  delivery: Delivery,
+  error: unknown,
+): Promise<void> {
+  const { hold, isOpen, onBackground, onDone, queue } = delivery;
+  if (error === LEFT || hold.signal.aborted) return;
+  member.handling.noteFailure(message, error);
+  if (!isOpen(message)) return;
+  if (await member.handBack('nack', message, queue, failedWith(error))) onDone(message);
+  else onBackground(retryHere(member, message, delivery));
+}
+
+/** Between two attempts, the message takes no place in the pool. */
+async function retryHere(
   member: Member,
   failed: ReceivedMessage,
-  { hold: { signal }, onDone, queue }: Delivery,
-  firstError: unknown,
+  { hold, isOpen, onDone, queue }: Delivery,
 ): Promise<void> {
   const { handling, session } = member;
-  let message = failed;
-  let error = firstError;
-  for (;;) {
-    if (error === LEFT) return;
-    handling.noteFailure(message, error);
-    if (await member.handBack('nack', message, queue)) break;
-    await sleep(session.runtime.clock, REDELIVER_MS, signal).catch(() => undefined);
-    if (signal.aborted) return;
-    message = retried(message);
-    try {
-      await handling.call(message, signal);
+  let error: unknown;
+  const keepError = (cause: unknown): void => {
+    error = cause;
+  };
+  for (let message = retried(failed); ; message = retried(message)) {
+    await sleep(session.runtime.clock, REDELIVER_MS, hold.signal).catch(() => undefined);
+    if (!isOpen(message)) return;
+    const outcome = await handling.attempt(message, hold, keepError);
+    if (outcome === 'left') return;
+    if (outcome === 'done' || (await member.handBack('nack', message, queue, failedWith(error)))) {
       break;
-    } catch (nextError) {
-      error = nextError;
     }
   }
-  onDone(message);
+  onDone(failed);
 }

@@ -1,6 +1,23 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { HandlerPool } from './handler-pool.ts';
+import { Pauses } from './pauses.ts';
+
+const topic = 'T';
+const { signal } = new AbortController();
+
+function poolOf<T extends { readonly topic: string }>(concurrency: number) {
+  const pauses = new Pauses([topic]);
+  const { clock } = nodeRuntime();
+  const parts = { clock, concurrency, pauses, prepare: () => undefined, countIdle: () => 0 };
+  const pool = new HandlerPool<T>(parts);
+  const run = (messages: T[], handle: (message: T) => Promise<void> | undefined) =>
+    pool.run({ messages, signal, handle });
+  return { run };
+}
+
+const named = (...names: string[]) => names.map((name) => ({ topic, name }));
 
 /** For each message, the number of microtasks that its handler takes; 0: it returns no promise. */
 const pulls = fc.array(fc.array(fc.nat({ max: 5 })), { maxLength: 5 });
@@ -12,8 +29,8 @@ async function wait(microtasks: number): Promise<void> {
 test('handlers start in order, never too many, and a pull ends after its last handler', () =>
   fc.assert(
     fc.property(pulls, fc.integer({ min: 1, max: 4 }), async (durations, concurrency) => {
-      const pool = new HandlerPool<{ readonly duration: number }>(concurrency);
-      const all = durations.map((pull) => pull.map((duration) => ({ duration })));
+      const pool = poolOf<{ topic: string; duration: number }>(concurrency);
+      const all = durations.map((pull) => pull.map((duration) => ({ topic, duration })));
       const started: object[] = [];
       const running = new Set<object>();
       await Promise.all(
@@ -35,11 +52,11 @@ test('handlers start in order, never too many, and a pull ends after its last ha
   ));
 
 test('a slow handler leaves the other places to later pulls', async () => {
-  const pool = new HandlerPool<string>(2);
+  const pool = poolOf<{ topic: string; name: string }>(2);
   const slow = Promise.withResolvers<void>();
-  const first = pool.run(['slow'], () => slow.promise);
+  const first = pool.run(named('slow'), () => slow.promise);
   const handled: string[] = [];
-  await pool.run(['a', 'b'], (message) => wait(1).then(() => void handled.push(message)));
+  await pool.run(named('a', 'b'), ({ name }) => wait(1).then(() => void handled.push(name)));
   expect(handled).toEqual(['a', 'b']);
   slow.resolve();
   await first;
@@ -54,7 +71,7 @@ test.each([
     },
   ],
 ])('a handler that %s fails its pull and frees its place', async (_, handle) => {
-  const pool = new HandlerPool<string>(1);
-  await expect(pool.run(['a'], handle)).rejects.toThrow('no');
-  await expect(pool.run(['b'], () => undefined)).resolves.toBeUndefined();
+  const pool = poolOf(1);
+  await expect(pool.run(named('a'), handle)).rejects.toThrow('no');
+  await expect(pool.run(named('b'), () => undefined)).resolves.toBeUndefined();
 });

@@ -1,11 +1,15 @@
 /** Passes messages to the application's handler or, if it has none, to its loops (`inbox.ts`). */
 import { AssertionError, type BackOff, backOffMs, type Runtime, sleep } from '../../runtime/mod.ts';
 import type { ReceivedMessage } from '../messages/message.ts';
+import { unreadableError, withPlainBody } from '../messages/message-decoding.ts';
 import type { Tracing } from '../messages/tracing.ts';
 import { HandlerPool } from './handler-pool.ts';
-import { Inbox, LEFT } from './inbox.ts';
-import type { MemberOptions, MessageHandler } from './member-options.ts';
+import { Inbox } from './inbox.ts';
+import { type MemberOptions, type MessageHandler, requireRange } from './member-options.ts';
+import { Pauses } from './pauses.ts';
+import { DAYS_3_MS } from './pull-limits.ts';
 import { StuckMessage } from './stuck-message.ts';
+import { withTimeLimit } from './time-limit.ts';
 
 const RETRIES_MAX = 16;
 const IN_PLACE: BackOff = { firstMs: 1000, maxMs: 30_000 };
@@ -13,6 +17,9 @@ const IN_PLACE: BackOff = { firstMs: 1000, maxMs: 30_000 };
 const STUCK_RETRIES = 5;
 /** A little below the longest pause, because a timer may fire a moment early. */
 const STUCK_REPORT_MS = 29_000;
+const GRACE_MS = 10_000;
+/** As long as the lock of a dead member lasts. The next owner would run beside the handler. */
+const ORDERED_GRACE_MS = 60_000;
 
 /** `left` means that the consumer had to give the message up. That does not count as a retry. */
 export type Outcome = 'done' | 'failed' | 'left';
@@ -28,75 +35,138 @@ export interface Hold {
 export interface InPlace {
   readonly onFailure: () => void;
   /** Makes the message a dead letter. Resolves to false if that fails. */
-  readonly bury: (message: ReceivedMessage) => Promise<boolean>;
+  readonly bury: (message: ReceivedMessage, error: unknown) => Promise<boolean>;
 }
+
+export interface HandlingKind {
+  readonly mode: 'shared' | 'all' | 'pop';
+  readonly isOrdered: boolean;
+  readonly filters: object;
+}
+
+/** `isGiven` is false if a loop was left, and the message waits for the next one. */
+type GivenObserver = (message: ReceivedMessage, isGiven: boolean) => void;
 
 export class Handling {
   readonly concurrency: number;
   readonly retriesMax: number;
+  readonly timeoutMs: number | undefined;
+  readonly pauses: Pauses;
   readonly pool: HandlerPool<ReceivedMessage>;
   readonly inbox: Inbox | undefined;
-  /** Calls the application directly, without waiting for room in the pool. */
-  readonly call: MessageHandler;
-  readonly #givenObservers: ((message: ReceivedMessage) => void)[] = [];
+  readonly #give: MessageHandler;
+  readonly #givenObservers: GivenObserver[] = [];
   readonly #runtime: Runtime;
   readonly #options: MemberOptions;
+  readonly #isBroadcasting: boolean;
   /** Also for a consumer that did not ask for order, but whose broker orders a topic. */
   readonly #orderedRetriesMax: number;
+  #isClosed = false;
 
   constructor(
     runtime: Runtime,
     options: MemberOptions,
-    isOrdered: boolean,
+    { filters, isOrdered, mode }: HandlingKind,
     tracing: Tracing | undefined,
   ) {
-    const { concurrency = 20, group } = options;
+    const { concurrency = 20, graceMs = GRACE_MS, group, handlerTimeoutMs: timeoutMs } = options;
+    const { clock } = runtime;
+    requireRange('handlerTimeoutMs', timeoutMs, 1, DAYS_3_MS);
+    requireRange('graceMs', graceMs, 0, DAYS_3_MS);
     this.concurrency = concurrency;
+    this.timeoutMs = timeoutMs;
     // Skipping an ordered message would let the later ones of its key overtake it.
     this.#orderedRetriesMax = options.retriesMax ?? Number.POSITIVE_INFINITY;
     this.retriesMax = isOrdered ? this.#orderedRetriesMax : (options.retriesMax ?? RETRIES_MAX);
-    this.pool = new HandlerPool(concurrency);
     this.#runtime = runtime;
     this.#options = options;
+    this.#isBroadcasting = mode === 'all';
+    const pauses = new Pauses(Object.keys(filters));
+    this.pauses = pauses;
+    this.pool = new HandlerPool({
+      clock,
+      concurrency,
+      pauses,
+      prepare: (one) => (one.compression === undefined ? undefined : withPlainBody(runtime, one)),
+      countIdle: () => this.inbox?.countPaused() ?? 0,
+    });
     const onMessage = options.onMessage?.bind(options);
     if (onMessage === undefined) {
-      this.inbox = new Inbox(runtime.clock, (message) => {
-        this.#noteGiven(message);
-        return tracing?.beginProcess(message, group);
+      this.inbox = new Inbox(clock, pauses, {
+        openMax: concurrency,
+        graceMs,
+        timeoutMs,
+        onTake: (message) => {
+          this.#noteGiven(message, true);
+          return tracing?.beginProcess(message, group);
+        },
+        onPutBack: (message) => this.#noteGiven(message, false),
+        onIdle: () => this.pool.startMore(),
       });
-      this.call = this.inbox.offer.bind(this.inbox);
-    } else if (tracing === undefined) this.call = onMessage;
-    else this.call = (one, signal) => tracing.process(one, group, () => onMessage(one, signal));
+      this.#give = this.inbox.offer.bind(this.inbox);
+      return;
+    }
+    const give = timeoutMs === undefined ? onMessage : withTimeLimit(clock, timeoutMs, onMessage);
+    this.#give = tracing
+      ? (one, signal) => tracing.process(one, group, () => give(one, signal))
+      : give;
+  }
+
+  /** Calls the application directly, so only the pool may call this. */
+  call(message: ReceivedMessage, signal: AbortSignal): void | Promise<void> {
+    if (message.bodyError === undefined) return this.#give(message, signal);
+    const error = unreadableError(message);
+    this.#options.onError?.(error);
+    // A broadcasting member has no dead letters, and no retry would ever succeed.
+    if (!this.#isBroadcasting) throw error;
+    return this.noteFailure(message, error);
+  }
+
+  /** Call it after aborting the signal of a `Hold`. Limits the wait for its handlers. */
+  giveUp(signal: AbortSignal, isOrdered: boolean): void {
+    const usualMs = isOrdered && !this.#isClosed ? ORDERED_GRACE_MS : GRACE_MS;
+    this.pool.giveUp(signal, this.#options.graceMs ?? usualMs);
+  }
+
+  /** No handler begins after this call, and the loops end. */
+  close(): void {
+    this.#isClosed = true;
+    this.pauses.close();
+    this.inbox?.close();
+    this.pool.shortenGrace(this.#options.graceMs ?? GRACE_MS);
   }
 
   /** Calls `observer` when a message is passed to a loop, or to the handler by `attempt`. */
-  observeGiven(observer: (message: ReceivedMessage) => void): void {
+  observeGiven(observer: GivenObserver): void {
     this.#givenObservers.push(observer);
   }
 
-  #noteGiven(message: ReceivedMessage): void {
-    for (const notify of this.#givenObservers) notify(message);
+  #noteGiven(message: ReceivedMessage, isGiven: boolean): void {
+    for (const notify of this.#givenObservers) notify(message, isGiven);
   }
 
   /** Calls `onFailed` with the handler's error, if the outcome is `failed`. */
   async attempt(
     message: ReceivedMessage,
     hold: Hold,
-    onFailed?: (error: unknown) => void,
+    onFailed: (error: unknown) => void,
   ): Promise<Outcome> {
     const { signal } = hold;
-    const isOver = (): boolean => signal.aborted || !hold.isHeld;
+    let outcome: Outcome = 'left';
+    const handle = async (ready: ReceivedMessage): Promise<void> => {
+      if (!hold.isHeld) return;
+      if (this.inbox === undefined) this.#noteGiven(ready, true);
+      await this.call(ready, signal);
+      outcome = 'done';
+    };
     try {
-      await this.pool.run([message], async () => {
-        if (isOver()) throw LEFT;
-        if (this.inbox === undefined) this.#noteGiven(message);
-        await this.call(message, signal);
-      });
-      return 'done';
+      await this.pool.run({ messages: [message], signal, handle });
+      return outcome;
     } catch (error) {
-      if (error !== LEFT) this.noteFailure(message, error);
-      if (isOver()) return 'left';
-      onFailed?.(error);
+      if (error instanceof AssertionError) throw error;
+      if (signal.aborted || !hold.isHeld) return 'left';
+      this.noteFailure(message, error);
+      onFailed(error);
       return 'failed';
     }
   }
@@ -121,7 +191,8 @@ export class Handling {
       const outcome = await this.attempt(message, hold, keepCause);
       if (outcome !== 'failed') return outcome === 'done';
       onFailure();
-      if (message.reconsumeTimes >= this.#orderedRetriesMax && (await bury(message))) return true;
+      const isLast = message.reconsumeTimes >= this.#orderedRetriesMax;
+      if (isLast && (await bury(message, cause))) return true;
       const nowMs = clock.monotonicMs();
       if (message.reconsumeTimes >= STUCK_RETRIES && nowMs - reportedMs >= STUCK_REPORT_MS) {
         reportedMs = nowMs;

@@ -5,15 +5,15 @@
  * An iterator cannot tell `break` from an exception. So if a loop exits early, its current message is
  * not finished, and the next loop gets it.
  *
- * Bound: the number of handlers that the consumer runs at the same time.
+ * Bound: the number of handlers that the consumer runs at the same time, for each paused topic and once
+ * for the others.
  */
 import type { Clock, Timer } from '../../runtime/mod.ts';
 import type { ReceivedMessage } from '../messages/message.ts';
 import type { OpenSpan } from '../messages/tracing.ts';
 import { abortable } from '../session/abortable.ts';
-
-/** How long a loop may keep a message after the abort. The loop itself may be waiting for `close`. */
-const GRACE_MS = 10_000;
+import type { Pauses } from './pauses.ts';
+import { timeLimitError } from './time-limit.ts';
 
 /** The error of `offer` if the signal is aborted before a loop has finished the message. */
 export const LEFT = new Error('The message is left to the next consumer');
@@ -28,17 +28,32 @@ export interface LoopOptions {
   readonly autoAck?: boolean;
 }
 
+export interface InboxOptions {
+  /** How many messages the loops may have at a time. */
+  readonly openMax: number;
+  /** How long a loop may keep a message after the abort. The loop itself may be waiting for `close`. */
+  readonly graceMs: number;
+  /** After this time in a loop, a message has failed. */
+  readonly timeoutMs?: number | undefined;
+  readonly onTake?: (message: ReceivedMessage) => OpenSpan | undefined;
+  readonly onPutBack?: (message: ReceivedMessage) => void;
+  /** Called when a loop finds no message that it may take. */
+  readonly onIdle?: () => void;
+}
+
 interface Entry {
   readonly message: ReceivedMessage;
   readonly signal: AbortSignal;
   readonly end: PromiseWithResolvers<void>;
   span?: OpenSpan | undefined;
-  grace?: Timer;
+  /** Ends the time limit or, after the abort, the grace. */
+  timer?: Timer;
 }
 
 export class Inbox {
   readonly #clock: Clock;
-  readonly #onTake: ((message: ReceivedMessage) => OpenSpan | undefined) | undefined;
+  readonly #pauses: Pauses;
+  readonly #options: InboxOptions;
   #waiting: Entry[] = [];
   /** The messages that loops are processing. */
   readonly #open = new Map<ReceivedMessage, Entry>();
@@ -47,9 +62,16 @@ export class Inbox {
   readonly #watched = new WeakSet<AbortSignal>();
   #isClosed = false;
 
-  constructor(clock: Clock, onTake?: (message: ReceivedMessage) => OpenSpan | undefined) {
+  constructor(clock: Clock, pauses: Pauses, options: InboxOptions) {
     this.#clock = clock;
-    this.#onTake = onTake;
+    this.#pauses = pauses;
+    this.#options = options;
+    pauses.observe(() => this.#wake());
+  }
+
+  countPaused(): number {
+    if (this.#pauses.isEmpty) return 0;
+    return this.#waiting.filter(({ message }) => this.#pauses.has(message.topic)).length;
   }
 
   offer(message: ReceivedMessage, signal: AbortSignal): Promise<void> {
@@ -68,14 +90,13 @@ export class Inbox {
     for (;;) {
       signal?.throwIfAborted();
       if (this.#isClosed) return;
-      const entry = this.#waiting.shift();
+      const entry = this.#takeNext();
       if (entry === undefined) {
         await this.#waitForChange(signal);
         continue;
       }
       const { message } = entry;
-      entry.span = this.#onTake?.(message);
-      this.#open.set(message, entry);
+      this.#begin(entry);
       try {
         yield message;
         if (autoAck) this.finish(message);
@@ -98,10 +119,28 @@ export class Inbox {
     this.#wake();
   }
 
+  #takeNext(): Entry | undefined {
+    if (this.#open.size >= this.#options.openMax) return undefined;
+    if (this.#pauses.isEmpty) return this.#waiting.shift();
+    const index = this.#waiting.findIndex(({ message }) => !this.#pauses.has(message.topic));
+    return index < 0 ? undefined : this.#waiting.splice(index, 1)[0];
+  }
+
+  #begin(entry: Entry): void {
+    const { onTake, timeoutMs } = this.#options;
+    const { message } = entry;
+    entry.span = onTake?.(message);
+    this.#open.set(message, entry);
+    if (timeoutMs === undefined) return;
+    const fail = (): void => this.finish(message, timeLimitError(timeoutMs));
+    entry.timer = this.#clock.after(timeoutMs, fail);
+  }
+
   #take(message: ReceivedMessage, error: Error | undefined): Entry | undefined {
     const entry = this.#open.get(message);
+    if (this.#open.size >= this.#options.openMax) this.#wake();
     this.#open.delete(message);
-    entry?.grace?.cancel();
+    entry?.timer?.cancel();
     if (error === undefined) entry?.span?.succeed();
     else entry?.span?.fail(error);
     return entry;
@@ -110,6 +149,7 @@ export class Inbox {
   #putBack(message: ReceivedMessage): void {
     const entry = this.#take(message, LEFT);
     if (entry === undefined) return;
+    this.#options.onPutBack?.(message);
     if (entry.signal.aborted) entry.end.reject(LEFT);
     else this.#waiting.unshift(entry);
     this.#wake();
@@ -120,7 +160,8 @@ export class Inbox {
     this.#waiting = this.#waiting.filter((entry) => entry.signal !== signal);
     for (const [message, entry] of this.#open) {
       if (entry.signal !== signal) continue;
-      entry.grace = this.#clock.after(GRACE_MS, () => this.finish(message, LEFT));
+      entry.timer?.cancel();
+      entry.timer = this.#clock.after(this.#options.graceMs, () => this.finish(message, LEFT));
     }
   }
 
@@ -128,6 +169,7 @@ export class Inbox {
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#wakers.add(resolve);
     try {
+      this.#options.onIdle?.();
       await abortable(promise, signal);
     } finally {
       this.#wakers.delete(resolve);

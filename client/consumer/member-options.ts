@@ -19,8 +19,8 @@ export interface MemberOptions extends ClientOptions, StartOptions {
    */
   readonly onMessage?: MessageHandler | undefined;
   /**
-   * Called when a request to a broker has failed, and with a `StuckMessage` while an ordered message
-   * keeps failing. The consumer goes on. Must not throw.
+   * Called when a request to a broker has failed or a body cannot be decompressed, and with a
+   * `StuckMessage` while an ordered message keeps failing. The consumer goes on. Must not throw.
    */
   readonly onError?: (error: Error) => void;
   /**
@@ -36,6 +36,16 @@ export interface MemberOptions extends ClientOptions, StartOptions {
   readonly retryDelayMs?: number;
   /** Number of handlers that may run at the same time; 20 if absent. */
   readonly concurrency?: number;
+  /**
+   * After this time in a handler or loop, a message has failed, and the handler's signal is aborted. The
+   * consumer does not wait for the handler any longer. If absent, there is no limit.
+   */
+  readonly handlerTimeoutMs?: number;
+  /**
+   * How long `close` and rebalances wait for a handler after they have aborted its signal. If absent,
+   * 10,000. A rebalance then waits 60,000 for the `onMessage` of an ordered message.
+   */
+  readonly graceMs?: number;
 }
 
 /** Throws a `Failure` if the option is set and is not a number from `min` to `max`. */

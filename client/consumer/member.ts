@@ -26,6 +26,7 @@ import type { Settlement } from '../messages/tracing.ts';
 import { findMaster } from '../session/route.ts';
 import { type Membership, Session } from '../session/session.ts';
 import { unlessRefused } from '../session/unless-refused.ts';
+import type { HandBackFields } from './hand-back.ts';
 import { Handling } from './handling.ts';
 import { type MemberOptions, requireRange } from './member-options.ts';
 import { DAYS_3_MS } from './pull-limits.ts';
@@ -96,7 +97,7 @@ export class Member {
           : (kind.onNotice?.(command) ?? false),
     });
     this.silenceWatch = new SilenceWatch(runtime.clock, group, options.requestTimeoutMs);
-    this.handling = new Handling(runtime, options, kind.isOrdered, this.session.tracing);
+    this.handling = new Handling(runtime, options, kind, this.session.tracing);
   }
 
   async join(): Promise<void> {
@@ -150,7 +151,12 @@ export class Member {
   }
 
   /** Sends a message back, for a retry (`nack`) or as a dead letter (`reject`). False if that fails. */
-  async handBack(how: 'nack' | 'reject', message: ReceivedMessage, from: Place): Promise<boolean> {
+  async handBack(
+    how: 'nack' | 'reject',
+    message: ReceivedMessage,
+    from: Place,
+    why: HandBackFields,
+  ): Promise<boolean> {
     if (this.#kind.mode === 'all') return false;
     const header = {
       offset: message.logOffset,
@@ -160,6 +166,7 @@ export class Member {
       originTopic: message.topic,
       maxReconsumeTimes: Math.min(this.handling.retriesMax, RETRIES_MAX),
       bname: from.brokerName,
+      ...why,
     };
     const request = { header, fields: EXACT_NAME, timeoutMs: HAND_BACK_TIMEOUT_MS };
     const ask = () => this.askMaster(from, brokerRequests.CONSUMER_SEND_MSG_BACK, request);
@@ -191,6 +198,7 @@ export class Member {
       nameServers: this.session.nameServers.addresses,
       subscriptions: this.subscriptions.map(subscriptionData),
       queues,
+      pausedTopics: this.handling.pauses.topics,
     });
   }
 }

@@ -9,6 +9,7 @@ import { Failure, responseCodes } from '../../protocol/mod.ts';
 import { NetworkError, sleep } from '../../runtime/mod.ts';
 import type { ReceivedMessage } from '../messages/message.ts';
 import { unlessRefused } from '../session/unless-refused.ts';
+import { failedWith } from './hand-back.ts';
 import type { Hold, InPlace } from './handling.ts';
 import type { Member } from './member.ts';
 import type { Receipt } from './receipt.ts';
@@ -60,7 +61,9 @@ export class PopRun implements Hold {
   }
 
   interrupt(reason: string): void {
-    if (!this.signal.aborted) this.#end.abort(new Error(reason));
+    if (this.signal.aborted) return;
+    this.#end.abort(new Error(reason));
+    this.#parts.member.handling.giveUp(this.signal, this.#parts.isOrdered);
   }
 
   async #run(formerDone: Promise<void> | undefined): Promise<void> {
@@ -76,13 +79,17 @@ export class PopRun implements Hold {
     const { handling } = member;
     const { message } = receipt;
     const ack = () => this.#settle('ack', receipt, () => receipt.ack());
-    const bury = (failed: ReceivedMessage) => member.handBack('reject', failed, failed);
+    const bury = (failed: ReceivedMessage, error: unknown) =>
+      member.handBack('reject', failed, failed, failedWith(error));
     if (!wants(subscription, message.tags)) return ack();
     if (isOrdered) return (await this.#attemptInPlace(message, bury)) && ack();
-    const outcome = await handling.attempt(message, this);
+    let cause: unknown;
+    const outcome = await handling.attempt(message, this, (error) => {
+      cause = error;
+    });
     if (outcome === 'left') return false;
     if (outcome === 'done') return ack();
-    if (message.reconsumeTimes >= handling.retriesMax && (await bury(message))) return ack();
+    if (message.reconsumeTimes >= handling.retriesMax && (await bury(message, cause))) return ack();
     const seconds = RETRY_SECONDS[message.reconsumeTimes] ?? LAST_RETRY_SECONDS;
     const delayMs = retryDelayMs ?? seconds * 1000;
     return this.#settle('nack', receipt, () => receipt.giveBack(delayMs, false));

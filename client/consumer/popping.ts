@@ -34,6 +34,8 @@ const WATCH_MS_MAX = 1000;
 /** Minimum time between empty pops, because a broker that cannot hold a pop answers at once. */
 const EMPTY_MS = 100;
 const FAILING_MESSAGES_MAX = 1024;
+/** How long a consumer that closes waits for the answers to its pops. */
+const LAST_POPS_MS = 500;
 
 export interface PoppingOptions extends MemberOptions {
   /** How long the broker hides a message from the group; 30,000 if absent, at least 1,000. */
@@ -74,6 +76,8 @@ interface Source {
   readonly lanes: Map<string, PopRun>;
   readonly end: AbortController;
   onRoom?: () => void;
+  /** The pop that is not answered yet. */
+  pending?: Promise<unknown> | undefined;
 }
 
 export function requirePoppingOptions({ batchMessages, invisibleMs }: PoppingOptions): void {
@@ -99,9 +103,9 @@ export class Popping {
     this.#pop = pop;
     this.#clock = member.session.runtime.clock;
     this.#invisibleMs = Math.ceil(options.invisibleMs ?? INVISIBLE_MS);
-    member.handling.observeGiven(({ properties }) => {
+    member.handling.observeGiven(({ properties }, isGiven) => {
       const receipt = this.#receipts.get(properties);
-      if (receipt !== undefined) receipt.isGiven = true;
+      if (receipt !== undefined) receipt.isGiven = isGiven;
     });
   }
 
@@ -129,15 +133,36 @@ export class Popping {
     for (const { lanes } of this.#sources.values()) lanes.get(lane)?.interrupt(reason);
   }
 
-  /** Waits for all runs. A pending pop cannot be cancelled, so its messages go back to the broker. */
+  /** Waits for all runs, and gives their unfinished messages back to the broker. */
   async stop(): Promise<void> {
     this.#isStopping = true;
+    await this.#endRuns();
+    await this.#endPops();
+    await this.#endRuns();
+    for (const timer of this.#timers) timer.cancel();
+    for (const { end } of this.#sources.values()) end.abort(new Error('The consumer is closed'));
+  }
+
+  async #endRuns(): Promise<void> {
     for (let runs = this.#runs(); runs.length > 0; runs = this.#runs()) {
       for (const run of runs) run.interrupt('The consumer is closed');
       await Promise.all(runs.map(({ done }) => done));
     }
-    for (const timer of this.#timers) timer.cancel();
-    for (const { end } of this.#sources.values()) end.abort(new Error('The consumer is closed'));
+  }
+
+  /**
+   * The messages of an unread answer would stay invisible, and then count as retried. Gantry's broker
+   * answers the pops of a member that leaves. RocketMQ's keeps them until the connection closes.
+   */
+  async #endPops(): Promise<void> {
+    const pending = [...this.#sources.values()].flatMap((source) => source.pending ?? []);
+    if (pending.length === 0) return;
+    const { group, session } = this.#member;
+    const late = Promise.withResolvers<void>();
+    await session.leave({ consumerGroup: group });
+    const timer = this.#clock.after(LAST_POPS_MS, late.resolve);
+    await Promise.race([Promise.allSettled(pending), late.promise]);
+    timer.cancel();
   }
 
   #runs(): PopRun[] {
@@ -178,6 +203,10 @@ export class Popping {
         await rest(WATCH_MS_MAX);
         continue;
       }
+      if (handling.pauses.has(place.topic)) {
+        await handling.pauses.waitForChange(source.end.signal);
+        continue;
+      }
       if (!hasRoom(runs, handling.concurrency)) {
         await new Promise<void>((resolve) => {
           source.onRoom = resolve;
@@ -188,11 +217,10 @@ export class Popping {
       attemptId ??= session.runtime.random.bytes(16).toString('hex');
       const startMs = this.#clock.monotonicMs();
       try {
-        const popped = await this.#pop(this.#callOf(source, attemptId));
+        const count = await this.#popOnce(source, attemptId);
         attemptId = undefined;
-        this.#startRuns(source, popped);
         const restMs = startMs + EMPTY_MS - this.#clock.monotonicMs();
-        if (popped.length === 0 && restMs > 0) await rest(restMs);
+        if (count === 0 && restMs > 0) await rest(restMs);
       } catch (error) {
         if (this.#isStopping) break;
         // Logs a refusal, because a wrong group or filter would otherwise look like an empty topic.
@@ -203,6 +231,20 @@ export class Popping {
       }
     }
     await Promise.all(Array.from(runs, ({ done }) => done));
+  }
+
+  /** Resolves with the number of messages. */
+  #popOnce(source: Source, attemptId: string): Promise<number> {
+    const popping = this.#pop(this.#callOf(source, attemptId))
+      .then((popped) => {
+        this.#startRuns(source, popped);
+        return popped.length;
+      })
+      .finally(() => {
+        source.pending = undefined;
+      });
+    source.pending = popping;
+    return popping;
   }
 
   #isWanted({ place, runs }: Source): boolean {
@@ -261,14 +303,17 @@ export class Popping {
   #watch(): void {
     for (const run of this.#runs()) {
       if (!run.isHeld) run.interrupt('The invisible time has ended');
-      else for (const one of run.receipts) this.#renew(one);
+      else for (const one of run.receipts) this.#renew(one, run);
     }
   }
 
-  #renew(receipt: Receipt): void {
+  /** A message that only waits is suspended. It then costs no retry, even if a later renewal fails. */
+  #renew(receipt: Receipt, { isFailing }: PopRun): void {
     if (receipt.isSettled || receipt.isExtending || receipt.leftMs > this.#invisibleMs / 2) return;
-    if (receipt.isGiven && this.#options.autoRenew === false) return;
-    void receipt.extend(this.#invisibleMs).catch(this.#member.report);
+    const { handling, report } = this.#member;
+    const isWaiting = !receipt.isGiven || (isFailing && handling.pauses.has(receipt.message.topic));
+    if (!isWaiting && this.#options.autoRenew === false) return;
+    void receipt.extend(this.#invisibleMs, isWaiting).catch(report);
   }
 }
 

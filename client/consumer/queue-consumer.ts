@@ -5,8 +5,8 @@
  * the queue lock, and reads the group's offset again each time it gets the lock. Whether the queue is
  * ordered can change between two pulls.
  *
- * Bound: the messages of one pull. The next pull starts when they are done. Pulls are large while there
- * is a backlog and the handlers are fast (ADR 58).
+ * `queue-run.ts` has the messages, and says when to pull. Pulls are large while there is a backlog and the
+ * handlers are fast (ADR 58).
  */
 import { RemoteRefusal, type Reply, type SilenceWatch } from '../../network/remoting/mod.ts';
 import {
@@ -28,8 +28,8 @@ import { abortable } from '../session/abortable.ts';
 import { findMaster, findReplica } from '../session/route.ts';
 import type { Session } from '../session/session.ts';
 import { unlessRefused } from '../session/unless-refused.ts';
-import type { Delivery } from './delivery.ts';
 import type { Hold } from './handling.ts';
+import type { Member } from './member.ts';
 import {
   BATCH_BYTES_MAX,
   BATCH_MESSAGES,
@@ -39,12 +39,15 @@ import {
 } from './pull-limits.ts';
 import type { QueueLock } from './queue-lock.ts';
 import type { QueueOrders } from './queue-orders.ts';
+import { QueueRun } from './queue-run.ts';
 import type { QueueState } from './running-info.ts';
 import { FilterWarning } from './sql-filter.ts';
 import { type StartPlace, wire } from './start-place.ts';
 import { type Subscription, wants } from './subscription.ts';
 
 const FLOW_CONTROL_MS = 20;
+/** The remark of a pull's answer if the member must drop its messages, and not only go on elsewhere. */
+const OFFSET_RESET = 'OFFSET_RESET';
 /** Pulls are large only if handling a message takes less than this, so other queues are not delayed. */
 const FAST_MESSAGE_MS = 0.25;
 
@@ -75,12 +78,9 @@ export interface QueueConsumerParts {
   readonly orders: QueueOrders;
   /** The lock that is held while the queue is ordered. A broadcasting member has none. */
   readonly lock: QueueLock | undefined;
-  /** Resolves when every message is done, or was abandoned because the signal was aborted. */
-  readonly deliver: (
-    messages: readonly ReceivedMessage[],
-    delivery: Delivery,
-    isOrdered: boolean,
-  ) => Promise<void>;
+  readonly member: Member;
+  /** Aborted when the whole consumer is closed. */
+  readonly closed: AbortSignal;
   readonly onError: (error: Error) => void;
 }
 
@@ -91,16 +91,19 @@ export class QueueConsumer {
   readonly #filterWarning: FilterWarning;
   readonly #placed = Promise.withResolvers<void>();
   readonly #running: Promise<void>;
-  #progress: Progress | undefined;
+  #current: QueueRun | undefined;
+  /** Resolves when the handlers of all former runs have ended. */
+  #former: Promise<unknown> | undefined;
+  /** Where the next run begins, if not at the stored offset. */
+  #nextOffset: number | undefined;
+  /** Whether the consumer waits for its handlers or for `resume`, and so has no pull at the broker. */
+  #isBusy = false;
   #lastPullTimestamp = 0;
-  #lastConsumeTimestamp = 0;
   #brokerId = MASTER_ID;
   #isFast = false;
   #isOrdered = false;
   /** Whether the consumer began at a stored offset. */
   #hasResumed = false;
-  /** How often the current message of an ordered queue has failed. */
-  #failures = 0;
 
   constructor(parts: QueueConsumerParts) {
     this.#parts = parts;
@@ -118,13 +121,14 @@ export class QueueConsumer {
   }
 
   get work(): QueueState {
+    const run = this.#current;
     return {
       queue: this.#parts.queue,
-      offset: this.#progress?.offset ?? 0,
-      unfinished: this.#progress?.unfinished ?? 0,
+      offset: run?.progress.offset ?? 0,
+      unfinished: run?.progress.unfinished ?? 0,
       lastPullTimestamp: this.#lastPullTimestamp,
-      lastConsumeTimestamp: this.#lastConsumeTimestamp,
-      failures: this.#failures,
+      lastConsumeTimestamp: run?.lastConsumeTimestamp ?? 0,
+      failures: run?.failures ?? 0,
       locked: this.#lock?.isHeld ?? false,
     };
   }
@@ -132,41 +136,56 @@ export class QueueConsumer {
   /** Sends the group's offset to the broker, even if it is unchanged: a new master may lack it. */
   async commit(): Promise<void> {
     const { session, group, queue, ownOffsets } = this.#parts;
-    const lock = this.#lock;
-    const progress = this.#progress;
-    if (progress === undefined) return;
+    const run = this.#current;
+    const findOffset = () => this.#nextOffset ?? run?.progress.offset;
+    const first = findOffset();
+    if (first === undefined) return;
     if (ownOffsets !== undefined) {
-      await this.#save(ownOffsets, progress.offset);
+      await this.#save(ownOffsets, first);
       return;
     }
     const address = await this.#findMaster();
     if (address === undefined) return;
     await session.greet(address);
-    if (progress !== this.#progress || !this.#hold.isHeld) return;
     // Read the offset only now, because the broker may have moved it back during the waits above.
-    const header = { consumerGroup: group, ...wire(queue), commitOffset: progress.offset };
-    if (lock !== undefined) {
-      // Waits for the answer before the lock is released: the lock's next owner starts at this offset.
-      const { remark } = await session.remoting.request(address, UPDATE_CONSUMER_OFFSET, {
-        header,
-        fields: EXACT_NAME,
-      });
-      // A pull would tell of the reset, but there is none while a message keeps failing.
-      if (remark === RESET_REMARK && this.#failures > 0) lock.beginAgain();
+    const commitOffset = findOffset();
+    if (commitOffset === undefined || run !== this.#current || !this.#hold.isHeld) return;
+    const header = { consumerGroup: group, ...wire(queue), commitOffset };
+    if (this.#lock === undefined && !this.#isBusy) {
+      const fields = { ...UPDATE_CONSUMER_OFFSET.request.encode(header), ...EXACT_NAME };
+      await session.remoting.notify(address, { code: UPDATE_CONSUMER_OFFSET.code, fields });
       return;
     }
-    const fields = { ...UPDATE_CONSUMER_OFFSET.request.encode(header), ...EXACT_NAME };
-    await session.remoting.notify(address, { code: UPDATE_CONSUMER_OFFSET.code, fields });
+    // Waits for the answer before a lock is released: the lock's next owner starts at this offset.
+    const request = { header, fields: EXACT_NAME };
+    const { remark } = await session.remoting.request(address, UPDATE_CONSUMER_OFFSET, request);
+    // A pull would tell of the reset, but a busy consumer sends none.
+    if (remark === RESET_REMARK && this.#isBusy && run === this.#current) this.#endRun();
   }
 
-  /** Stops consuming. Aborts the signal of the running handlers, and waits until they have reacted. */
+  /** Gives up the unfinished messages, and goes on at `offset`. */
+  async resetTo(offset: number): Promise<void> {
+    this.#endRun();
+    this.#nextOffset = offset;
+    await this.commit();
+  }
+
+  async relieve(): Promise<void> {
+    await this.#current?.relieve();
+  }
+
+  /** Stops consuming. Aborts the signal of the running handlers, and waits for them up to their grace. */
   async stop(): Promise<void> {
+    const { closed, lock } = this.#parts;
     const reason = new Error('The queue is no longer consumed here');
     this.#end.abort(reason);
-    this.#parts.lock?.interrupt(reason);
+    lock?.interrupt(reason);
     await this.#running;
+    await Promise.all([this.#former, this.#current?.waitForHandlers()]);
+    // After a rebalance it is too late for that: the next member has begun already.
+    if (closed.aborted) await this.#current?.spareRepeats();
     await unlessRefused(this.commit());
-    await this.#parts.lock?.release();
+    await lock?.release();
   }
 
   get #lock(): QueueLock | undefined {
@@ -192,16 +211,9 @@ export class QueueConsumer {
       try {
         const isOrdered = this.#parts.orders.find(this.queue) ?? (await this.#askOrder());
         if (isOrdered !== this.#isOrdered) await this.#changeOrder(isOrdered);
-        if (!this.#hold.isHeld) {
-          this.#progress = undefined;
-          await this.#lock?.acquire(signal, this.#placed.resolve);
-        }
-        if (this.#progress === undefined) {
-          this.#progress = new Progress(await this.#startOffset());
-          this.#placed.resolve();
-          await abortable(this.#parts.started, signal);
-        }
-        await this.#pullAndDeliver(this.#progress);
+        if (!this.#hold.isHeld || this.#current?.signal.aborted === true) this.#endRun();
+        if (!this.#hold.isHeld) await this.#lock?.acquire(signal, this.#placed.resolve);
+        await this.#pullAndDeliver(this.#current ?? (await this.#beginRun()));
       } catch (error) {
         this.#placed.resolve();
         if (error instanceof AssertionError) throw error;
@@ -217,46 +229,76 @@ export class QueueConsumer {
 
   async #changeOrder(isOrdered: boolean): Promise<void> {
     const { lock } = this.#parts;
-    if (lock !== undefined && this.#progress !== undefined) {
+    const run = this.#current;
+    if (run !== undefined) {
+      await this.#whileBusy(run.waitForHandlers());
       await this.commit();
-      this.#progress = undefined;
+      if (lock === undefined && run === this.#current) this.#nextOffset = run.progress.offset;
+      this.#endRun();
     }
     this.#isOrdered = isOrdered;
     if (!isOrdered) await lock?.release();
   }
 
-  async #pullAndDeliver(progress: Progress): Promise<void> {
-    const { code, header, body } = await this.#pull(progress.offset);
-    this.#brokerId = header.suggestWhichBrokerId;
-    if (code === PULL_OFFSET_MOVED) {
-      this.#reportRemoved(progress.offset, header.minOffset);
-      progress.moveTo(header.nextBeginOffset);
-      await this.commit();
+  async #beginRun(): Promise<QueueRun> {
+    const { member, queue, started } = this.#parts;
+    const stored = this.#nextOffset ?? (await this.#startOffset());
+    const start = { offset: this.#nextOffset ?? stored, isOrdered: this.#isOrdered };
+    const run = new QueueRun(member, queue, this.#hold, start);
+    this.#current = run;
+    this.#nextOffset = undefined;
+    this.#placed.resolve();
+    await abortable(started, this.#end.signal);
+    return run;
+  }
+
+  #endRun(): void {
+    const run = this.#current;
+    if (run === undefined) return;
+    this.#current = undefined;
+    run.end(new Error(`The consumer begins again in ${showQueue(this.queue)}`));
+    this.#former = Promise.all([this.#former, run.waitForHandlers()]).then(() => undefined);
+  }
+
+  async #whileBusy(work: Promise<void>): Promise<void> {
+    this.#isBusy = true;
+    await work;
+    this.#isBusy = false;
+  }
+
+  async #pullAndDeliver(run: QueueRun): Promise<void> {
+    const { progress } = run;
+    if (!run.hasRoom) {
+      await this.#whileBusy(run.waitForRoom());
       return;
     }
-    const { subscription, queue, deliver, session } = this.#parts;
+    const reply = await this.#pull(run).catch((error: unknown) => {
+      // A reset has aborted the pull.
+      if (run === this.#current) throw error;
+    });
+    if (reply === undefined || run !== this.#current) return;
+    const { code, header, body, remark } = reply;
+    this.#brokerId = header.suggestWhichBrokerId;
+    if (code === PULL_OFFSET_MOVED) {
+      this.#reportRemoved(progress.next, header.minOffset);
+      progress.next = header.nextBeginOffset;
+      await (remark === OFFSET_RESET ? this.resetTo(progress.next) : this.commit());
+      return;
+    }
+    const { subscription, queue, session } = this.#parts;
     const { clock } = session.runtime;
-    // Resets the timestamp, so that the wait for this pull does not look like a hanging handler.
-    this.#lastConsumeTimestamp = clock.wallMs();
-    const pulledFrom = progress.offset;
+    const pulledFrom = progress.next;
     const messages = decodeMessages(body, queue.brokerName)
       .map((message) => withOriginalTopic(message, header.offsetDelta ?? 0))
       // Skips earlier messages: a batch is returned whole, even if the offset is in its middle.
       .filter(({ queueOffset, tags }) => queueOffset >= pulledFrom && wants(subscription, tags));
-    const offsets = messages.map(({ queueOffset }) => queueOffset);
-    progress.begin(offsets, header.nextBeginOffset);
-    const onDone = ({ queueOffset }: ReceivedMessage): void => {
-      progress.done(queueOffset);
-      this.#lastConsumeTimestamp = clock.wallMs();
-      this.#failures = 0;
-    };
-    const onFailure = (): void => void this.#failures++;
     const startMs = clock.monotonicMs();
-    await deliver(messages, { queue, hold: this.#hold, onDone, onFailure }, this.#isOrdered);
-    this.#failures = 0;
+    const unfinishedBefore = progress.unfinished;
+    await this.#whileBusy(run.deliver(messages, header.nextBeginOffset));
     this.#isFast =
       this.#parts.batchMessages === undefined &&
       messages.length >= BATCH_MESSAGES &&
+      progress.unfinished <= unfinishedBefore &&
       clock.monotonicMs() - startMs < messages.length * FAST_MESSAGE_MS;
   }
 
@@ -268,20 +310,20 @@ export class QueueConsumer {
     onError(new Error(`Cannot deliver ${what}: they were removed before "${group}" read them`));
   }
 
-  async #pull(offset: number): Promise<Reply<PullAnswer>> {
+  async #pull({ progress, signal }: QueueRun): Promise<Reply<PullAnswer>> {
     const { session, group, queue, subscription, batchMessages, ownOffsets } = this.#parts;
     const address = await this.#requireReplica();
     this.#lastPullTimestamp = session.runtime.clock.wallMs();
     const isLarge = this.#isFast;
-    // The pull can also commit its offset, because all messages before that offset are done.
-    const commits =
-      ownOffsets === undefined && offset > 0 && address === (await this.#findMaster());
+    const isAtMaster = ownOffsets === undefined && address === (await this.#findMaster());
+    const { next, offset } = progress;
+    const commits = isAtMaster && offset > 0;
     const flags = (isLarge ? PULL_FLAG.large : 0) | (commits ? PULL_FLAG.commitOffset : 0);
     return session.ask(address, PULL_MESSAGE, {
       header: {
         consumerGroup: group,
         ...wire(queue),
-        queueOffset: offset,
+        queueOffset: next,
         maxMsgNums: batchMessages ?? BATCH_MESSAGES * (isLarge ? LARGE_PULL_FACTOR : 1),
         maxMsgBytes: BATCH_BYTES_MAX,
         sysFlag: PULL_FLAG.suspend | PULL_FLAG.subscription | flags,
@@ -298,7 +340,7 @@ export class QueueConsumer {
       isUrgent: isLarge,
       timeoutMs: PULL_TIMEOUT_MS,
       silenceWatch: this.#parts.silenceWatch,
-      signal: this.#hold.signal,
+      signal,
     });
   }
 
@@ -372,52 +414,4 @@ function withOriginalTopic(message: ReceivedMessage, offsetDelta: number): Recei
   const topic = message.properties.get(PROPERTY.RETRY_TOPIC) ?? message.topic;
   if (topic === message.topic && offsetDelta === 0) return message;
   return { ...message, topic, queueOffset: message.queueOffset + offsetDelta };
-}
-
-/**
- * Tracks the offset that may be committed for a queue: every message below it is done. The offset does
- * not move past a message that is being handled, so that this message is delivered again after a
- * restart (at least once).
- */
-export class Progress {
-  /** The offsets of the last pull, ascending. The offsets before index `#first` are done. */
-  #offsets: readonly number[] = [];
-  #first = 0;
-  /** The offsets after `#first` that were finished out of order. */
-  readonly #early = new Set<number>();
-  #next: number;
-
-  constructor(offset: number) {
-    this.#next = offset;
-  }
-
-  get offset(): number {
-    return this.#offsets[this.#first] ?? this.#next;
-  }
-
-  get unfinished(): number {
-    return this.#offsets.length - this.#first - this.#early.size;
-  }
-
-  /** Starts tracking the messages of a pull. `next` is the offset of the next pull. */
-  begin(offsets: readonly number[], next: number): void {
-    const isAscending = offsets.every(
-      (offset, at) => at === 0 || offset > (offsets[at - 1] as number),
-    );
-    this.#offsets = isAscending ? offsets : [...new Set(offsets)].sort((a, b) => a - b);
-    this.#first = 0;
-    this.#early.clear();
-    this.#next = next;
-  }
-
-  done(offset: number): void {
-    if (offset > this.offset) this.#early.add(offset);
-    if (offset !== this.#offsets[this.#first]) return;
-    this.#first++;
-    while (this.#early.size > 0 && this.#early.delete(this.offset)) this.#first++;
-  }
-
-  moveTo(offset: number): void {
-    this.begin([], offset);
-  }
 }

@@ -79,12 +79,6 @@ export class QueueLock implements Hold {
     this.#work.abort(reason);
   }
 
-  /** Acts as if the lock were lost. The member gets it again, and reads the group's offset anew. */
-  beginAgain(): void {
-    this.interrupt(new Error(`The offset of ${showQueue(this.#queue)} was reset`));
-    this.#forget();
-  }
-
   /** Retries until a master confirms the release. If the consumer is closed, tries only once. */
   async release(): Promise<void> {
     this.#lose();

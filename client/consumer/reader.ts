@@ -17,15 +17,16 @@ import {
   responseCodes,
   TOOLS_GROUP,
 } from '../../protocol/mod.ts';
-import { AssertionError, type Runtime, sleep, type Timer } from '../../runtime/mod.ts';
+import { AssertionError, type Runtime, Semaphore, sleep, type Timer } from '../../runtime/mod.ts';
 import { type MessageQueue, type ReceivedMessage, showQueue } from '../messages/message.ts';
-import { decodeMessages } from '../messages/message-decoding.ts';
+import { decodeMessages, unreadableError, withPlainBody } from '../messages/message-decoding.ts';
 import { abortable, type StartOptions, started } from '../session/abortable.ts';
 import { type ClientOptions, type StartArguments, withRuntime } from '../session/options.ts';
 import { findReplica, subscribeQueues } from '../session/route.ts';
 import { Session } from '../session/session.ts';
 import { unlessRefused } from '../session/unless-refused.ts';
 import { Inbox, type LoopOptions } from './inbox.ts';
+import { Pauses } from './pauses.ts';
 import {
   BATCH_BYTES_MAX,
   BATCH_MESSAGES,
@@ -54,9 +55,9 @@ export interface ReaderStartOptions extends ClientOptions, StartOptions {
   readonly expression?: Filter;
   /** Where reading begins. The default is `last`, which reads only new messages. */
   readonly startFrom?: StartFrom;
-  /** Handles each message, and must not throw. If you leave this option out, use `for await`. */
+  /** Handles each message. If it throws, `onError` is told and the reader goes on. If you leave this option out, use `for await`. */
   readonly onMessage?: ((message: ReceivedMessage) => void) | undefined;
-  /** Called when a queue could not be read, or its next messages were removed. The reader goes on. */
+  /** Called when a queue could not be read, or a message is skipped. The reader goes on. */
   readonly onError?: (error: Error) => void;
 }
 
@@ -73,6 +74,12 @@ export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
   readonly #subscription: Subscription;
   readonly #filterWarning: FilterWarning;
   readonly #inbox: Inbox;
+  readonly #pauses: Pauses;
+  /**
+   * Whole pulls are passed on in the order of their arrival. So a key that has moved to another queue
+   * does not overtake its older values.
+   */
+  readonly #turns = new Semaphore(1);
   readonly #end = new AbortController();
   readonly #reading = new Map<string, Promise<void>>();
   #routePoll: Timer | undefined;
@@ -83,7 +90,8 @@ export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
     this.#options = options;
     this.#subscription = subscriptionOf(topic, expression, 0);
     this.#filterWarning = new FilterWarning(runtime, this.#subscription);
-    this.#inbox = new Inbox(runtime.clock);
+    this.#pauses = new Pauses([topic]);
+    this.#inbox = new Inbox(runtime.clock, this.#pauses, { openMax: Infinity, graceMs: 0 });
     this.#session = new Session(runtime, options);
     this.#silenceWatch = new SilenceWatch(runtime.clock, TOOLS_GROUP, options.requestTimeoutMs);
   }
@@ -104,6 +112,15 @@ export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
   messages({ signal }: Pick<LoopOptions, 'signal'> = {}): AsyncGenerator<ReceivedMessage, void> {
     if (this.#options.onMessage === undefined) return this.#inbox.messages({ signal });
     throw new Failure('IllegalOperation', 'Cannot use a loop: the reader has onMessage');
+  }
+
+  /** After this call, `onMessage` and the loops get no message until `resume`. */
+  pause(): void {
+    this.#pauses.pause();
+  }
+
+  resume(): void {
+    this.#pauses.resume();
   }
 
   /** Closes the reader at once. Messages that have not arrived yet are dropped. */
@@ -207,20 +224,49 @@ export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
       const what = `${minOffset - offset} messages of ${showQueue(queue)}`;
       this.#reportError(new Error(`Cannot read ${what}: they were removed`));
     }
-    // A loop gets whole pulls in the order of their arrival. So a key that has moved to another queue
-    // does not overtake its older values.
-    const offers: Promise<void>[] = [];
-    for (const stored of decodeMessages(reply.body, queue.brokerName)) {
-      if (signal.aborted) break;
-      const queueOffset = stored.queueOffset + offsetDelta;
-      const message = offsetDelta === 0 ? stored : { ...stored, queueOffset };
+    const messages = decodeMessages(reply.body, queue.brokerName)
+      .map((one) =>
+        offsetDelta === 0 ? one : { ...one, queueOffset: one.queueOffset + offsetDelta },
+      )
       // Skip messages before `offset`: the broker returns a whole batch, even if `offset` is inside it.
-      if (queueOffset < offset || !wants(this.#subscription, message.tags)) continue;
-      if (this.#options.onMessage !== undefined) this.#options.onMessage(message);
-      else offers.push(this.#inbox.offer(message, signal));
-    }
+      .filter(({ queueOffset, tags }) => queueOffset >= offset && wants(this.#subscription, tags));
+    const offers: Promise<void>[] = [];
+    await this.#turns.run(() => this.#passOn(messages, offers));
     if (offers.length > 0) await abortable(Promise.all(offers), signal);
     return reply.header.nextBeginOffset;
+  }
+
+  async #passOn(messages: readonly ReceivedMessage[], offers: Promise<void>[]): Promise<void> {
+    const { signal } = this.#end;
+    for (const stored of messages) {
+      let message = stored;
+      if (stored.compression !== undefined) {
+        // Keeps at most one large body of this pull in memory.
+        await abortable(Promise.all(offers.splice(0)), signal);
+        message = await withPlainBody(this.#session.runtime, stored);
+      }
+      while (!this.#pauses.isEmpty && !signal.aborted) await this.#pauses.waitForChange(signal);
+      if (signal.aborted) return;
+      if (message.bodyError !== undefined) this.#reportSkipped(unreadableError(message));
+      else if (this.#options.onMessage !== undefined) this.#call(message);
+      // An offer rejects only if the reader is closed.
+      else offers.push(this.#inbox.offer(message, signal).catch(() => undefined));
+    }
+  }
+
+  #call(message: ReceivedMessage): void {
+    try {
+      this.#options.onMessage?.(message);
+    } catch (cause) {
+      if (cause instanceof AssertionError) throw cause;
+      this.#reportSkipped(new Error(`Cannot handle message ${message.messageId}`, { cause }));
+    }
+  }
+
+  #reportSkipped(error: Error): void {
+    const { onError, topic } = this.#options;
+    if (onError !== undefined) onError(error);
+    else this.#session.runtime.log.warn('A reader has skipped a message', { topic, error });
   }
 
   async #requireBroker({ topic, brokerName }: MessageQueue): Promise<string> {

@@ -61,10 +61,11 @@ export class Receipt {
     return this.#turns.run(() => this.#change(delayMs, suspend));
   }
 
-  async extend(invisibleMs: number): Promise<void> {
+  /** With `suspend`, no retry is counted if the new time ends. */
+  async extend(invisibleMs: number, suspend = false): Promise<void> {
     this.#extensions++;
     try {
-      await this.#turns.run(() => this.#change(invisibleMs, false));
+      await this.#turns.run(() => this.#change(invisibleMs, suspend));
     } finally {
       this.#extensions--;
     }

@@ -22,6 +22,7 @@ export interface ConsumerFacts {
   readonly nameServers: readonly string[];
   readonly subscriptions: readonly SubscriptionData[];
   readonly queues: readonly QueueState[];
+  readonly pausedTopics: readonly string[];
 }
 
 export function runningInfo(facts: ConsumerFacts): Buffer {
@@ -36,6 +37,7 @@ export function runningInfo(facts: ConsumerFacts): Buffer {
   return consumerRunningInfo.encode({
     mqPopTable: new Map(),
     mqTable: new Map(queues),
+    pausedTopics: facts.pausedTopics.length === 0 ? undefined : [...facts.pausedTopics],
     properties: new Map([
       ['PROP_CONSUMEORDERLY', String(facts.isOrdered)],
       ['PROP_CONSUMER_START_TIMESTAMP', String(facts.startTimestamp)],

@@ -13,7 +13,8 @@ test('a member follows its group while a queue that it has lost is still busy', 
     await setQueues(1, 'U');
     const both = { subscriptions: { T: '*', U: '*' } };
     const work = Promise.withResolvers<void>();
-    const slow = await consume({ ...both, instanceName: 'z', onMessage: () => work.promise });
+    const onMessage = () => work.promise;
+    const slow = await consume({ ...both, instanceName: 'z', graceMs: 60_000, onMessage });
     const assigned = () =>
       slow.assigned.map(({ topic }) => topic).filter((it) => it in both.subscriptions);
     await pass(1000);

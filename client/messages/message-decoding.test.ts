@@ -10,7 +10,8 @@ import {
   SYS_FLAG,
   WHOLE_BATCH,
 } from '../../protocol/mod.ts';
-import { decodeMessages, inspectMessages } from './message-decoding.ts';
+import { nodeRuntime } from '../../runtime/node/mod.ts';
+import { decodeMessages, inspectMessages, withPlainBody } from './message-decoding.ts';
 
 /** Few values, so that neighbours are often the same and often differ in one detail. */
 const host = fc.record({
@@ -67,10 +68,11 @@ test('the messages of a batch have their own content and consecutive offsets', (
   ]);
 });
 
-test('a body that cannot be decompressed is an error, except for tools', () => {
+test('a body that cannot be decompressed gets `bodyError`', async () => {
   const body = Buffer.from('not compressed');
   const record = encodeRecord({ ...example, sysFlag: SYS_FLAG.compressed, body });
-  expect(() => decodeMessages(record, 'a')).toThrow('incorrect header check');
+  const plain = decodeMessages(record, 'a').map((one) => withPlainBody(nodeRuntime(), one));
+  expect(await Promise.all(plain)).toMatchObject([{ body, bodyError: 'incorrect header check' }]);
   expect(inspectMessages(record, 'a')).toMatchObject([
     { body, bodyError: 'incorrect header check' },
   ]);

@@ -7,6 +7,7 @@ import {
   type DecodedRecord,
   decodeRecord,
   decompress,
+  decompressAside,
   formatIp,
   type Host,
   hasRoomForRecord,
@@ -19,11 +20,40 @@ import {
   SYS_FLAG,
   WHOLE_BATCH,
 } from '../../protocol/mod.ts';
-import { formatAddress } from '../../runtime/mod.ts';
-import type { BodyOptions, ReceivedMessage, ReceivedReply } from './message.ts';
+import { formatAddress, type Runtime } from '../../runtime/mod.ts';
+import {
+  type BodyOptions,
+  type ReceivedMessage,
+  type ReceivedReply,
+  showQueue,
+} from './message.ts';
 
+/** Decompressing a body of this size on the event loop is cheaper than passing it to another thread. */
+const SMALL_BYTES_MAX = 256 * 1024;
+/** The most that is decompressed on the event loop for one answer. */
+const ANSWER_BYTES_MAX = 4 * 1024 * 1024;
+
+/** Decompresses only small bodies. Pass each message that still has `compression` to `withPlainBody`. */
 export function decodeMessages(body: Buffer, brokerName: string): ReceivedMessage[] {
-  return new AnswerDecoder(brokerName, true).decode(body);
+  return new AnswerDecoder(brokerName, ANSWER_BYTES_MAX).decode(body);
+}
+
+/** Decompresses the body beside the event loop. If that fails, the message has `bodyError`. */
+export async function withPlainBody(
+  runtime: Runtime,
+  { compression = 0, ...message }: ReceivedMessage,
+): Promise<ReceivedMessage> {
+  try {
+    return { ...message, body: await decompressAside(runtime, message.body, compression) };
+  } catch (error) {
+    return withBodyError(message, error);
+  }
+}
+
+export function unreadableError(message: ReceivedMessage): Error {
+  const { bodyError, messageId, queueOffset } = message;
+  const place = `offset ${queueOffset} of ${showQueue(message)}`;
+  return new Error(`Cannot decompress message ${messageId} at ${place}: ${bodyError}`);
 }
 
 /** Like `decodeMessages`, for tools. If a body cannot be decompressed, the message is still returned. */
@@ -32,7 +62,7 @@ export function inspectMessages(
   brokerName: string,
   bodies?: BodyOptions['bodies'],
 ): ReceivedMessage[] {
-  const stored = new AnswerDecoder(brokerName, false).decode(body);
+  const stored = new AnswerDecoder(brokerName, 0).decode(body);
   return bodies === 'stored' ? stored : stored.map(withOriginalBody);
 }
 
@@ -45,8 +75,12 @@ function withOriginalBody({ compression = 0, ...message }: ReceivedMessage): Rec
   try {
     return { ...message, body: decompress(message.body, compression) };
   } catch (error) {
-    return { ...message, bodyError: error instanceof Error ? error.message : String(error) };
+    return withBodyError(message, error);
   }
+}
+
+function withBodyError(message: ReceivedMessage, error: unknown): ReceivedMessage {
+  return { ...message, bodyError: error instanceof Error ? error.message : String(error) };
 }
 
 /** The fields that differ between the messages of a batch. */
@@ -64,16 +98,17 @@ const shownHosts = new WeakMap<Host, ShownHost>();
 
 class AnswerDecoder {
   readonly #brokerName: string;
-  readonly #decompresses: boolean;
+  /** How many more bytes may be decompressed. */
+  #roomBytes: number;
   readonly #record = new RecordView();
   /** The topic and hosts of the previous record. */
   #topic = '';
   #born: ShownHost | undefined;
   #store: ShownHost | undefined;
 
-  constructor(brokerName: string, decompresses: boolean) {
+  constructor(brokerName: string, roomBytes: number) {
     this.#brokerName = brokerName;
-    this.#decompresses = decompresses;
+    this.#roomBytes = roomBytes;
   }
 
   decode(answer: Buffer): ReceivedMessage[] {
@@ -95,11 +130,23 @@ class AnswerDecoder {
 
   #withBody(content: Content, properties: Properties): ReceivedMessage {
     const { body, sysFlag } = content;
-    if (this.#decompresses || (sysFlag & SYS_FLAG.compressed) === 0) {
-      return this.#message(content, decompress(body, sysFlag), properties);
-    }
+    const plain = (sysFlag & SYS_FLAG.compressed) === 0 ? body : this.#findSmall(body, sysFlag);
+    if (plain !== undefined) return this.#message(content, plain, properties);
     const compression = sysFlag & (SYS_FLAG.compressed | SYS_FLAG.compressionMask);
     return { ...this.#message(content, body, properties), compression };
+  }
+
+  /** Undefined if the body is large or damaged. `withPlainBody` tells these apart. */
+  #findSmall(body: Buffer, sysFlag: number): Buffer | undefined {
+    if (this.#roomBytes <= 0 || body.length > SMALL_BYTES_MAX) return undefined;
+    try {
+      const plain = decompress(body, sysFlag, SMALL_BYTES_MAX);
+      this.#roomBytes -= plain.length;
+      return plain;
+    } catch {
+      this.#roomBytes -= SMALL_BYTES_MAX;
+      return undefined;
+    }
   }
 
   #message({ flag, queueOffset }: Content, body: Buffer, properties: Properties): ReceivedMessage {

@@ -10,7 +10,7 @@ import type { ClientConnection } from '../../network/remoting/mod.ts';
 import { brokerRequests, type Command, clientRequests, PROPERTY } from '../../protocol/mod.ts';
 import { AssertionError, type Runtime, Semaphore } from '../../runtime/mod.ts';
 import type { ReceivedMessage } from '../messages/message.ts';
-import { decodeMessages } from '../messages/message-decoding.ts';
+import { decodeMessages, unreadableError, withPlainBody } from '../messages/message-decoding.ts';
 import { type Decision, decisionCodes, requireDecision } from './decision.ts';
 
 const RUNNING_MAX = 20;
@@ -141,7 +141,12 @@ export class Checks {
     });
     this.#calls.add(call);
     try {
-      return requireDecision(await Promise.race([aborted, checker(message, call.signal)]));
+      const plain =
+        message.compression === undefined
+          ? message
+          : await Promise.race([aborted, withPlainBody(this.#runtime, message)]);
+      if (plain.bodyError !== undefined) throw unreadableError(plain);
+      return requireDecision(await Promise.race([aborted, checker(plain, call.signal)]));
     } catch (error) {
       if (error instanceof AssertionError) throw error;
       const { topic, messageId } = message;

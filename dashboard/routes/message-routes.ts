@@ -103,6 +103,7 @@ export const messageRoutes: readonly Route[] = [
             ...summary,
             originTopic: originOf(letter),
             failures: failuresOf(letter),
+            error: (hasBodies ? letter.properties.get(PROPERTY.ERROR) : undefined) ?? null,
             // Null (unknown) if a broker did not answer, because that broker may have the resent copy.
             isResent:
               (await call.summaries.isResent(masters, letter)) ||
@@ -157,7 +158,10 @@ export const messageRoutes: readonly Route[] = [
         liteTopic: message.properties.get(PROPERTY.LITE_TOPIC) ?? null,
         trace: traceOf(message.properties, call.config.traceUrl),
         bodyError: message.bodyError ?? null,
-        properties: Array.from(message.properties, ([key, value]) => ({ key, value })),
+        // A handler's error may quote the body.
+        properties: Array.from(message.properties, ([key, value]) => ({ key, value })).filter(
+          ({ key }) => hasBody || key !== PROPERTY.ERROR,
+        ),
         body: hasBody ? viewOf(message.body, format) : null,
       };
     },

@@ -175,6 +175,8 @@ export const consumerRunningInfo = body({
     body({ droped: bool, lastPopTimestamp: whole, waitAckCount: whole }),
   ),
   mqTable: beanTableOf(messageQueue, processQueue),
+  /** Only in Gantry's client: the topics that the application has paused. */
+  pausedTopics: maybe(listOf(text)),
   properties: tableOf(text),
   statusTable: tableOf(
     body({

@@ -14,6 +14,16 @@ export interface FirstLetter {
 }
 
 const FIRST_LETTER = /^(\d{1,15}) ([\dA-F]{32,56})$/;
+const ERROR_LENGTH_MAX = 512;
+
+/** Makes a handler's error fit into `PROPERTY.ERROR`: one short line, without the separators of properties. */
+export function fitErrorText(text: string): string {
+  const cut = text.length > ERROR_LENGTH_MAX ? `${text.slice(0, ERROR_LENGTH_MAX - 1)}…` : text;
+  return cut
+    .replaceAll(/\p{Cc}+/gu, ' ')
+    .trim()
+    .toWellFormed();
+}
 
 export function groupOfLetters(topic: string): string {
   return topic.slice(deadLetterTopic('').length);

@@ -20,6 +20,15 @@ const MATCH_BYTES_MIN = 4;
 
 /** Throws `RangeError` if `frame` is invalid or truncated, or expands to more than `bytesMax`. */
 export function decompressLz4Frame(frame: Buffer, bytesMax: number): Buffer {
+  const blocks = readLz4Blocks(frame, bytesMax);
+  for (;;) {
+    const step = blocks.next();
+    if (step.done === true) return step.value;
+  }
+}
+
+/** Like `decompressLz4Frame`, but yields after each block. */
+export function* readLz4Blocks(frame: Buffer, bytesMax: number): Generator<void, Buffer> {
   require(frame.length >= 7 && frame.readUInt32LE(0) === MAGIC, 'no LZ4 frame');
   const flags = frame.readUInt8(4);
   require((flags & VERSION_MASK) === VERSION_1, 'unknown version');
@@ -37,6 +46,7 @@ export function decompressLz4Frame(frame: Buffer, bytesMax: number): Buffer {
     if (word >= STORED_BLOCK) output.literals(block, 0, block.length);
     else decompressBlock(block, output);
     position = end + ((flags & BLOCK_CHECKSUM) === 0 ? 0 : 4);
+    yield;
   }
 }
 

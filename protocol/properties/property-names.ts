@@ -73,6 +73,8 @@ export const PROPERTY = {
   DEAD_LETTER_ORIGIN_MESSAGE_ID: 'DLQ_ORIGIN_MESSAGE_ID',
   /** Not in RocketMQ: the first store time and offset id of a dead letter that was written again. */
   FIRST_LETTER: 'GANTRY_FIRST_LETTER',
+  /** Not in RocketMQ: the error of the handler whose failure has made this dead letter. */
+  ERROR: 'GANTRY_ERROR',
   /** Not in RocketMQ: a client, not a broker, has put the message into a retry or dead-letter topic. */
   ORIGIN_UNCHECKED: 'GANTRY_ORIGIN_UNCHECKED',
   /** Not in RocketMQ: the user and the tenant that sent a half message. A commit removes both. */

@@ -22,6 +22,7 @@ const NEEDED_BYTES_MAX = 300;
 const NEEDED: ReadonlySet<string> = new Set(Object.values(PROPERTY));
 /** These only inform, so they are dropped first. */
 const INFORMING: readonly string[] = [
+  PROPERTY.ERROR,
   PROPERTY.FIRST_POP_TIME,
   PROPERTY.CONSUME_START_TIME,
   PROPERTY.MIN_OFFSET,

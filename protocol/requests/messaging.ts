@@ -152,6 +152,10 @@ export const messagingRequests = {
       originTopic: optional(text),
       unitMode: optional(flag),
       maxReconsumeTimes: optional(int),
+      /** Only in Gantry: the handler's error, which is stored with a dead letter. */
+      error: optional(text),
+      /** Only in Gantry: the message has not failed. No retry is counted, and it cannot become a dead letter. */
+      suspend: optional(flag),
       ...addressed,
     }),
     response: nothing,

@@ -111,7 +111,7 @@ export const popRequests = {
       popTime: long,
       invisibleTime: long,
       reviveQid: int,
-      /** Only in Gantry: the ordered pop of the receipt handle no longer has the message. */
+      /** Only in Gantry: the pop of the receipt handle no longer has the message. */
       isStale: optional(flag),
     }),
   },

@@ -7,6 +7,7 @@ import type { Log } from '../log.ts';
 import type { Random } from '../random.ts';
 import type { Runtime } from '../runtime.ts';
 import { nodeClock } from './clock.ts';
+import { decompressInPool } from './decompression.ts';
 import { nodeDisk } from './disk.ts';
 import { jsonLog, LineWriter, TerminalLog } from './log.ts';
 import { nodeNetwork } from './network.ts';
@@ -26,6 +27,7 @@ export function nodeRuntime(options: NodeRuntimeOptions = {}): Runtime {
 export function nodeRuntimeWith(log: Log): Runtime {
   return {
     clock: nodeClock(),
+    decompress: decompressInPool,
     random: nodeRandom,
     network: nodeNetwork(log),
     disk: nodeDisk,

@@ -4,6 +4,7 @@
  */
 import { assert, InternalErrors, type Runtime } from '../../runtime/mod.ts';
 import { SimulatedClock, type WallClock } from './core/clock.ts';
+import { simulatedDecompression } from './core/decompression.ts';
 import { type History, historyLog } from './core/history.ts';
 import type { Prng } from './core/prng.ts';
 import { Process, type TransferPrice } from './core/process.ts';
@@ -247,6 +248,7 @@ export class Host {
         below: (limit) => random.below(limit),
         bytes: (count) => Buffer.from(Array.from({ length: count }, () => random.below(256))),
       },
+      decompress: simulatedDecompression(clock),
       network: new SimulatedNetwork(network, { machine, process }),
       disk: new SimulatedDisk(this.#disk, process, (path) => mounted.get(path)?.(this)),
       log,

@@ -93,7 +93,7 @@ export const FIELDS: Decisions = {
      setZeroIfNotFound boundaryType committed topicSysFlag groupSysFlag isForce jstackEnable
      checkStoreTime acceptStandardJsonOnly __ZONE_NAME __ZONE_MODE clusterName neighboursOf
      allowsReorder isInDoubt followsGroup setFirstIfReading withAges isCopy startMs clusterChange clusterVersion
-     asksOrder asksStale clusterPlace clusterAskedMs groupsDigest`,
+     asksOrder asksStale error clusterPlace clusterAskedMs groupsDigest`,
     UNSET,
   ),
 };
@@ -126,7 +126,7 @@ export const PROPERTIES: Decisions = {
      TRACE_CONTEXT FORWARD_QUEUE_ID TIMER_DELAY_SECONDS TIMER_DELAY_MS TIMER_DELIVER_MS TIMER_OUT_MS
      TIMER_ENQUEUE_MS TIMER_DEQUEUE_MS TIMER_ROLL_TIMES RECALL_REPEATED TIMER_DELAY_LEVEL CRC32 RESENT
      ORIGIN_UNCHECKED SENDER_TENANT TIMER_ROLL_MS IDEMPOTENT TOMBSTONE TRANSIENT_PREFIX
-     FIRST_LETTER`,
+     FIRST_LETTER ERROR`,
     UNSET,
   ),
 };

@@ -189,14 +189,14 @@ function changeCheckpoint(
   { parts }: PopService,
   state: PopState,
   target: Target,
-  { offset, invisibleTime, suspend = false }: Change,
+  { asksStale, offset, invisibleTime, suspend = false }: Change,
 ) {
   const former = target.queue?.findCheckpoint(target.startOffset, target.popMs);
   const bit =
     former === undefined ? 0 : bitsOf(former.offsets, (at) => at === offset) & ~former.acked;
   const nowMs = parts.clock.wallMs();
   if (former === undefined || bit === 0) {
-    return { popTime: nowMs, invisibleTime, reviveQid: target.reviveQueueId };
+    return { popTime: nowMs, invisibleTime, reviveQid: target.reviveQueueId, isStale: asksStale };
   }
   const { queue, reviveQueueId } = former;
   const popMs = unusedPopMs([{ queue, startOffset: offset }], Math.max(nowMs, former.popMs));

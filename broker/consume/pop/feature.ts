@@ -43,6 +43,10 @@ export function openPop(kernel: Kernel): Sharing<Shared> {
   // After the timers, whose state it needs.
   role.whileMaster(pop);
   observePop(pop);
+  // Otherwise the pop could take messages that the closing client never reads.
+  kernel.consumers.observeLeaving((group, connection) => {
+    pop.polls.held.giveUpSome(connection, ({ poll }) => poll.group === group);
+  });
   return {
     shared: { pop, firstOffsets },
     handlers: {

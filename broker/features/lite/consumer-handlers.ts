@@ -100,9 +100,12 @@ export function withLiteConsumers(
       const target = requireTarget(lite, header);
       requireInvisibleTime(parts, header.invisibleTime);
       const visibleMs = parts.clock.wallMs() + header.invisibleTime;
-      changeLock(lite, target, visibleMs, header.suspend === true);
+      const isHeld = changeLock(lite, target, visibleMs, header.suspend === true);
+      const isStale = header.asksStale && !isHeld;
       const invisibleTime = Math.max(0, visibleMs - target.popMs);
-      return { header: { popTime: target.popMs, invisibleTime, reviveQid: ORDERED_REVIVE_QUEUE } };
+      return {
+        header: { popTime: target.popMs, invisibleTime, reviveQid: ORDERED_REVIVE_QUEUE, isStale },
+      };
     },
   };
 }
@@ -253,18 +256,22 @@ function acknowledgeOneOfSeveral(
   return first ?? (offsets.at(-1) as number) + 1;
 }
 
-/** Changes the lock of the whole lite topic, so all its popped messages become visible together. */
+/**
+ * Changes the lock of the whole lite topic, so all its popped messages become visible together. Returns
+ * false if the pop no longer has the message.
+ */
 function changeLock(
   { locks }: LiteConsumers,
   { group, liteTopic, offset, popMs }: Target,
   visibleMs: number,
   isSuspended: boolean,
-): void {
+): boolean {
   let info = locks.find(group, liteTopic)?.info;
   const unacked = info?.popTime === popMs ? unackedOf(info) : [];
-  if (info === undefined || !unacked.includes(offset)) return;
+  if (info === undefined || !unacked.includes(offset)) return false;
   for (const changed of isSuspended ? unacked : [offset]) {
     info = lockAfterChange(info, changed, visibleMs, isSuspended);
   }
   locks.set({ group, liteTopic, info, untilMs: lockedUntilMs(info) });
+  return true;
 }

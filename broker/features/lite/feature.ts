@@ -42,6 +42,9 @@ export async function openLite(kernel: Kernel): Promise<Sharing<Shared>> {
   });
   role.whileMaster(light);
   role.onChange(() => lite.wakeAll());
+  kernel.consumers.observeLeaving((group, connection) => {
+    lite.held.giveUpSome(connection, ({ groupName }) => groupName === group);
+  });
   kernel.sendPath.on('afterCommit', (turn) => lite.wakeUnlessGathering(turn));
   metrics.gantry_light_queues.observe(() => [{ labels: {}, value: store.light.count }]);
   metrics.gantry_lite_subscriptions.observe(() => [{ labels: {}, value: lite.subscriptions }]);

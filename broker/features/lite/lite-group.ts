@@ -12,6 +12,7 @@ import { NameIndex, NO_NUMBER } from '../../../store/mod.ts';
 import type { HeldRequest } from '../../clients/held-requests.ts';
 
 export interface WaitingPop extends HeldRequest {
+  readonly groupName: string;
   readonly client: LiteClient | undefined;
   readonly waitsAt: Subscriber | undefined;
   /** Searches again, and answers if it finds messages or is refused. */

@@ -88,6 +88,10 @@ export class LitePop extends HeldRequest implements WaitingPop {
     this.#deadlineMs = lite.parts.clock.monotonicMs() + request.waitMs;
   }
 
+  get groupName(): string {
+    return this.#request.consumerGroup;
+  }
+
   start(): void {
     this.#search(this.#check(), NONE);
   }

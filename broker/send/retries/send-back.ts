@@ -13,6 +13,7 @@ import {
   type DecodedRecord,
   decodeRecord,
   Failure,
+  fitErrorText,
   isDerivedTopic,
   messagesIn,
   ORIGIN_PROPERTIES,
@@ -82,6 +83,13 @@ interface Delay {
   readonly delayMs?: number;
 }
 
+interface Copy extends Delay {
+  readonly group: string;
+  readonly reconsumeTimes: number;
+  /** The handler's error, for a dead letter. */
+  readonly error: string | undefined;
+}
+
 interface Appended {
   readonly isDead: boolean;
   readonly topic: string;
@@ -143,14 +151,14 @@ function appendCopy(
     const remark = `the broker[${config.brokerIP1}] sending message is forbidden`;
     throw new Failure('NoPermission', remark);
   }
-  if (group.retryQueueNums <= 0) return 'noCopy';
+  if (group.retryQueueNums <= 0) return withoutCopy(header);
   const retries = requireRetryTopic(topics, header, group.retryQueueNums);
   const record = findRecord(store, header, archived);
   // No retry is needed: compaction replaced the message, and the consumer gets the newer one.
   if (record === 'replaced') return 'noCopy';
   const message = requireMessage(parts, record, header);
   const timesMax = retriesMax(group, command, header.maxReconsumeTimes);
-  const isDead = message.reconsumeTimes >= timesMax || header.delayLevel < 0;
+  const { isDead, ...counted } = judge(header, message.reconsumeTimes, timesMax);
   const target = isDead
     ? { topic: deadLettersOf(topics, header.group), queueId: 0 }
     : { topic: retries, queueId: random.below(group.retryQueueNums) };
@@ -162,7 +170,11 @@ function appendCopy(
   // A refusal loses nothing: the consumer keeps the message and tries again.
   requireReplicas(parts);
   quotas.requireCredit(target.topic, userName);
-  const firstTopic = storeCopy(parts, message, target, { ...delay, group: header.group });
+  const firstTopic = storeCopy(parts, message, target, {
+    ...delay,
+    ...counted,
+    group: header.group,
+  });
   quotas.count(
     target.topic,
     userName,
@@ -170,6 +182,21 @@ function appendCopy(
     sentBytes(message.body.length, message.properties.length),
   );
   return { isDead, topic: message.topic, firstTopic };
+}
+
+/** A group without retry queues drops its failed messages. One that has not failed stays with the consumer. */
+function withoutCopy({ group, suspend }: SendBack['header']): 'noCopy' {
+  if (suspend !== true) return 'noCopy';
+  throw new Failure(
+    'IllegalOperation',
+    `Cannot take the message back: ${group} has no retry queues`,
+  );
+}
+
+function judge({ delayLevel, error, suspend }: SendBack['header'], retries: number, max: number) {
+  if (suspend === true) return { isDead: false, reconsumeTimes: retries, error: undefined };
+  const isDead = retries >= max || delayLevel < 0;
+  return { isDead, reconsumeTimes: retries + 1, error: isDead ? error : undefined };
 }
 
 /**
@@ -240,10 +267,13 @@ function storeCopy(
   parts: SendBackParts,
   message: DecodedRecord,
   target: Target,
-  { delayLevel, delayMs, group }: Delay & { readonly group: string },
+  { delayLevel, delayMs, error, group, reconsumeTimes }: Copy,
 ): string {
   const { config, delayTopic, intake, timerTopic } = parts;
   const properties = propertiesOf(parts, message, group).set(PROPERTY.DELAY, String(delayLevel));
+  const errorText = fitErrorText(error ?? '');
+  if (errorText === '') properties.delete(PROPERTY.ERROR);
+  else properties.set(PROPERTY.ERROR, errorText);
   const list = PropertyList.of(properties);
   const timed = delayMs === undefined ? undefined : timerTopic.routeAfter(delayMs, target, list);
   const destination = timed ?? delayTopic.route(target, list);
@@ -252,7 +282,7 @@ function storeCopy(
   const status = storeFitted(intake, {
     ...message,
     ...destination,
-    reconsumeTimes: message.reconsumeTimes + 1,
+    reconsumeTimes,
     preparedTransactionOffset: 0,
     originalOffset: message.logOffset,
     purpose: 'retry',

@@ -46,7 +46,14 @@ export const messageList = object({ messages: list(messageSummary), ...scanField
 
 export const deadLetterList = object({
   messages: list(
-    object({ ...summaryFields, originTopic: text, failures: number, isResent: orNull(flag) }),
+    object({
+      ...summaryFields,
+      originTopic: text,
+      failures: number,
+      /** The handler's last error. It may quote the body, so it is shown only together with bodies. */
+      error: orNull(text),
+      isResent: orNull(flag),
+    }),
   ),
   ...scanFields,
 });

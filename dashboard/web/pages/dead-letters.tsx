@@ -87,6 +87,11 @@ function letterColumns(): Column<Letter>[] {
     body,
     { title: t('Failures'), kind: 'number', cell: ({ failures }) => showCount(failures) },
     {
+      title: t('Last error'),
+      kind: 'wide',
+      cell: ({ error }) => error !== null && <span class="clipped mono">{error}</span>,
+    },
+    {
       title: t('Resent'),
       kind: 'narrow',
       cell: ({ isResent }) =>

@@ -92,6 +92,10 @@ export const CHINESE_VERDICTS = {
     '消费者 {member} 和 {otherMember} 都在消费 {queue}，其中的消息会被处理两次。被重复分配的队列有 {queues} 个。',
     '消费者每 20 秒重新分配一次队列。如果持续如此，请检查它们是否使用相同的分配策略和 NameServer。',
   ],
+  memberPaused: [
+    '应用已暂停消费者 {member}。堆积 {lag} 条，最早的已等待 {lagMs}。',
+    '应用调用 resume 后会继续处理这些消息。如果关闭该消费者，其他消费者会接手它的消息。',
+  ],
   messageHoldsOffset: [
     '消费者 {member} 已处理完后续消息，但 {queue} 位点 {offset} 的消息仍未完成。位点无法越过该消息，因此有 {lag} 条被计为堆积。',
     '请查看该消息和消费者的线程堆栈，了解处理逻辑在等待什么。重启后，后续消息会被重新投递。',

@@ -177,6 +177,7 @@ export const CHINESE = {
   'Export JSON': '导出 JSON',
   Failed: '失败',
   Failures: '失败次数',
+  'Last error': '最后一次错误',
   'Figures of {time}': '数据更新于 {time}',
   Filter: '筛选',
   'Filter by name': '按名称筛选',

@@ -184,7 +184,11 @@ const byRequest: Readonly<Record<string, Readonly<Record<string, Values>>>> = {
   SEND_BATCH_MESSAGE: { batch: { usual: ['true'], odd: [], isAlwaysThere: true } },
   // A blank name would be shared by all sequences.
   REGISTER_TOPIC_IN_NAMESRV: { topic: { usual: topics.usual, odd: ['~a b'] } },
-  CONSUMER_SEND_MSG_BACK: { offset: { usual: [LAST_MESSAGE_OFFSET], odd: oddLongs } },
+  CONSUMER_SEND_MSG_BACK: {
+    offset: { usual: [LAST_MESSAGE_OFFSET], odd: oddLongs },
+    // Only Gantry reads it in this request.
+    suspend: { usual: ['false'], odd: [] },
+  },
   VIEW_MESSAGE_BY_ID: { offset: { usual: [LAST_MESSAGE_OFFSET], odd: oddLongs } },
 };
 
@@ -209,6 +213,7 @@ const OF_GANTRY = new Set([
   'clusterAskedMs',
   'followsGroup',
   'asksStale',
+  'error',
   'keyedMax',
   'allowsReorder',
 ]);

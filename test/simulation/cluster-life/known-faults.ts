@@ -13,8 +13,6 @@ interface KnownFault {
   readonly explains: (violation: Violation, history: History) => boolean;
 }
 
-/** For so long after a fault, a name server or a client may lack a broker group. */
-const STALE_MS = 65_000;
 /** A frozen server may wake up, and an election may end, this long after its fault. */
 const SETTLE_MS = 10_000;
 
@@ -24,14 +22,6 @@ const table = {
     rules: ['twice'],
     explains: ({ messages }, history) =>
       isSentBy(messages, 'node') && messages.every((it) => isSentInDisturbance(history, it)),
-  },
-
-  'a slow handler of the Node consumer holds up its queue': {
-    seed: 97,
-    rules: ['late'],
-    explains: ({ messages, subscription }, history) =>
-      subscription?.first.member.startsWith('node#') === true &&
-      listBetween(history, messages).some(({ what }) => what === 'one handler hangs'),
   },
 } as const satisfies Record<string, KnownFault>;
 
@@ -54,11 +44,4 @@ function isSentInDisturbance(history: History, { send, acknowledged, refused }: 
 
 function isSentBy([message]: readonly Message[], kind: string): boolean {
   return message?.send.client.startsWith(`${kind}#`) ?? false;
-}
-
-/** The disturbances that may have changed a route between two messages. A send may wait for one. */
-function listBetween(history: History, [earlier, later = earlier]: readonly Message[]) {
-  const fromMs = (earlier?.send.atMs ?? 0) - STALE_MS;
-  const untilMs = (later?.acknowledged ?? later?.send)?.atMs ?? 0;
-  return history.all('disturbed').filter((it) => it.atMs > fromMs && it.askedMs < untilMs);
 }

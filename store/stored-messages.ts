@@ -390,7 +390,10 @@ export class StoredMessages {
   #withoutMoved(query: QueueQuery, queue: ConsumeQueue): QueueQuery {
     const moved = compactedOf(queue)?.moved;
     if (moved === undefined || query.offset >= moved.endOf(queue.queueId)) return query;
-    return withoutMoved(query, queue, moved, this.properties);
+    const { clock } = this.parts.runtime;
+    const ageMs = (): number =>
+      clock.wallMs() - (this.storeTimeOf(queue, query.offset) ?? -Infinity);
+    return withoutMoved(query, queue, moved, { ageMs, properties: this.properties });
   }
 
   #readsOutsideLog(queue: ConsumeQueue, query: QueueQuery, result: QueueRead): boolean {

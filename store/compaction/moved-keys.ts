@@ -20,14 +20,27 @@ export interface MovedKeys {
   placeOf(queueId: number, offset: number, properties: PropertyLookup): 'here' | 'leaving' | 'left';
 }
 
-/** The query that skips the moved messages. During a move, a reader from the start waits. */
+interface Readers {
+  readonly properties: PropertyReader;
+  /** The age of the message at which the query begins; Infinity if it is not known. */
+  readonly ageMs: () => number;
+}
+
+/** A reader that is at most so far behind follows the queue. A move does not hold it up. */
+const FOLLOWING_MS = 2000;
+
+/**
+ * The query that skips the moved messages. During a move, a reader waits if it is at the start or behind.
+ * Otherwise it would reach the end of all queues without the values that are on their way.
+ */
 export function withoutMoved(
   query: QueueQuery,
   { firstOffset, queueId }: ConsumeQueue,
   moved: MovedKeys,
-  reader: PropertyReader,
+  { ageMs, properties: reader }: Readers,
 ): QueueQuery {
   const { accepts, end, offset: from } = query;
+  const waits = moved.isMoving && (from === firstOffset || ageMs() > FOLLOWING_MS);
   const isWanted = (logOffset: number, size: number, offset: number): boolean => {
     // A damaged record is not skipped, so that the read asks for its repair.
     const properties = reader.find(logOffset, size);
@@ -35,7 +48,7 @@ export function withoutMoved(
     return accepts?.(logOffset, size, offset) ?? true;
   };
   return Object.assign(new QueueQuery(), query, {
-    end: moved.isMoving && from === firstOffset ? from : end,
+    end: waits ? from : end,
     accepts: Object.assign(isWanted, { endsRead: () => accepts?.endsRead?.() === true }),
   });
 }

@@ -32,6 +32,8 @@ interface Key {
   readonly name: string;
   sent: number;
   acknowledged: number;
+  /** When each write was acknowledged, by its number. */
+  readonly answeredMs: Map<number, number>;
   readonly deletions: Set<number>;
   /** A write without an answer may be stored at any later time, or never. */
   readonly doubtful: Set<number>;
@@ -45,6 +47,8 @@ const PATIENCE_MS = 180_000;
 const LOOK_MS = 300;
 /** Longer than a reader needs to find added queues, and to give up a pull that was lost. */
 const FOLLOW_MS = 90_000;
+/** If a move begins during a read, values that are younger than this may come only later. */
+const FRESH_MS = 2000;
 
 export class PriceList implements AsyncDisposable {
   readonly problems: string[] = [];
@@ -66,7 +70,7 @@ export class PriceList implements AsyncDisposable {
     this.#producer = Producer.start(runtime, { nameServers });
     this.#remoting = new RemotingClient(runtime);
     this.#keys = Array.from({ length: parts.keys }, (_, at) => {
-      const numbers = { sent: 0, acknowledged: 0 };
+      const numbers = { sent: 0, acknowledged: 0, answeredMs: new Map() };
       return { name: `item-${at}`, ...numbers, deletions: new Set(), doubtful: new Set() };
     });
   }
@@ -86,12 +90,14 @@ export class PriceList implements AsyncDisposable {
 
   /**
    * Reads the queues one after the other, in a random order, until each has twice been at its end.
+   * `afterPull` runs between two pulls.
    */
-  async readFromStart(): Promise<void> {
+  async readFromStart(afterPull?: () => Promise<void>): Promise<void> {
     const { clock } = this.#runtime;
     const endMs = clock.monotonicMs() + PATIENCE_MS;
     const least = this.#keys.map(({ acknowledged }) => acknowledged);
-    const read = { seen: new Map() as Seen, offsets: new Map<string, number>() };
+    const settled = this.#listAcknowledged(clock.monotonicMs() - FRESH_MS);
+    const read: Reading = { seen: new Map(), offsets: new Map(), afterPull };
     const before = await this.#showLayouts().catch(() => undefined);
     // A queue may get copies after the first round has passed it.
     for (let rounds = 0; rounds < 2;) {
@@ -99,10 +105,9 @@ export class PriceList implements AsyncDisposable {
       if (await this.#readRound(read).catch(() => false)) rounds++;
       else await sleep(clock, LOOK_MS);
     }
-    // A reader in whose middle a move begins must read on, like a running one.
     const after = await this.#showLayouts().catch(() => undefined);
-    const isWhole = before !== undefined && before === after;
-    this.problems.push(...this.#compare('a reader from the start', read.seen, least, isWhole));
+    const owed = before !== undefined && before === after ? least : settled;
+    this.problems.push(...this.#compare('a reader from the start', read.seen, owed));
   }
 
   /** Ends the writes, and judges the running reader and a new one. */
@@ -111,7 +116,7 @@ export class PriceList implements AsyncDisposable {
     await this.#writing;
     if (this.#storedDeletions === 0) this.problems.push('no deletion was stored');
     const least = this.#keys.map(({ acknowledged }) => acknowledged);
-    const judge = () => this.#compare('the running reader', this.#followed, least, true);
+    const judge = () => this.#compare('the running reader', this.#followed, least);
     await this.readFromStart();
     for (let waitedMs = 0; waitedMs < FOLLOW_MS && judge().length > 0; waitedMs += LOOK_MS) {
       await sleep(this.#runtime.clock, LOOK_MS);
@@ -144,6 +149,7 @@ export class PriceList implements AsyncDisposable {
       await this.#producer.send(message).then(
         () => {
           key.acknowledged = number;
+          key.answeredMs.set(number, this.#runtime.clock.monotonicMs());
           if (isDeletion) this.#storedDeletions++;
         },
         (error: unknown) => {
@@ -152,6 +158,13 @@ export class PriceList implements AsyncDisposable {
         },
       );
     });
+  }
+
+  /** For each key, the last write that was acknowledged before `ms`. */
+  #listAcknowledged(ms: number): number[] {
+    return this.#keys.map(
+      ({ answeredMs }) => [...answeredMs].findLast(([, at]) => at < ms)?.[0] ?? 0,
+    );
   }
 
   /** False if a queue has held something back. */
@@ -179,6 +192,7 @@ export class PriceList implements AsyncDisposable {
       });
       for (const record of decodeRecords(body)) this.#note(read, ...parse(record.body));
       read.offsets.set(name, header.nextBeginOffset);
+      await read.afterPull?.();
       if (header.nextBeginOffset >= header.maxOffset) return true;
       if (header.nextBeginOffset === queueOffset) return false;
     }
@@ -192,12 +206,12 @@ export class PriceList implements AsyncDisposable {
   }
 
   /** `least` has the write of each key that the reader must have, or a later one. */
-  #compare(who: string, seen: Seen, least: readonly number[], isWhole: boolean): string[] {
+  #compare(who: string, seen: Seen, least: readonly number[]): string[] {
     return this.#keys.flatMap(({ deletions, doubtful, name }, at) => {
       const [got, owed = 0] = [seen.get(name), least[at]];
       if (got === undefined) {
         const mayBeDeleted = deletions.values().some((it) => it >= owed || doubtful.has(it));
-        return !isWhole || owed === 0 || mayBeDeleted ? [] : `${who} lacks ${name}`;
+        return owed === 0 || mayBeDeleted ? [] : `${who} lacks ${name}`;
       }
       return got >= owed || doubtful.has(got) ? [] : `${who} has ${got} of ${name}, not ${owed}`;
     });
@@ -225,6 +239,7 @@ export class PriceList implements AsyncDisposable {
 interface Reading {
   readonly seen: Seen;
   readonly offsets: Map<string, number>;
+  readonly afterPull: (() => Promise<void>) | undefined;
 }
 
 /** No fault excuses such a refusal, whether it comes from the client or from a broker. */

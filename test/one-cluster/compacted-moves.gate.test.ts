@@ -101,6 +101,27 @@ test('a reader that starts during a move gets each key, and no old value', async
   expect(await moveUnderLoad()).toBe('');
 });
 
+test.each(seeds({ quick: 2, gate: 6, search: 60 }))(
+  'seed %i: a reader from the start finds no end before it has the values that move during its read',
+  (seed) => {
+    const prng = new Prng(seed).stream('read');
+    const live = async (it: OneCluster): Promise<void> => {
+      await using prices = await openPrices(it, prng.stream('prices'), 4000);
+      await it.sleep(10_000);
+      let pullsLeft = prng.between(5, 11);
+      await prices.readFromStart(async () => {
+        if (--pullsLeft !== 0) return;
+        await (prng.chance(1, 2)
+          ? admin.moveTopic(it.connection, PRICES, { to: ['b'] })
+          : admin.updateTopic(it.connection, PRICES, queuesOf(1)));
+        await it.sleep(prng.below(150));
+      });
+      expect([pullsLeft <= 0, prices.problems]).toEqual([true, []]);
+    };
+    return OneCluster.run(specOf('ab', 900_000), live, seed);
+  },
+);
+
 test('queues whose keys have left are removed, and bring no old value when they return', () =>
   OneCluster.run(specOf('a', 900_000), async (it) => {
     await using prices = await openPrices(it, new Prng(1), 4000);

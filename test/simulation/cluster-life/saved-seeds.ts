@@ -10,4 +10,5 @@ export const savedSeeds: Readonly<Record<number, string>> = {
   10530: 'a topic was made again, and a group of gRPC consumers had no lag until their next pop',
   15007: 'a delayed registration brought a deleted topic back into the routes',
   15511: 'in the first seconds of a cluster, a new group was taken for an old reader',
+  17403: 'a move began during a read from the start, which ended with old values',
 };

@@ -128,7 +128,15 @@ export class StoredMessages {
 
   get compaction(): Pick<
     Compaction,
-    'counts' | 'facts' | 'filesEndOf' | 'has' | 'isUsed' | 'onLack' | 'readAll' | 'whileLacking'
+    | 'counts'
+    | 'facts'
+    | 'filesEndOf'
+    | 'has'
+    | 'isUsed'
+    | 'onLack'
+    | 'readAll'
+    | 'sweptVersionOf'
+    | 'whileLacking'
   > {
     return this.parts.compaction;
   }

@@ -246,6 +246,12 @@ export const problemTexts = {
     advice:
       'Lag and rates are incomplete. Check the load of the broker and the rights of the user.',
   },
+  movedValuesLost: {
+    severity: 'warning',
+    summary: 'Keys on {brokerName} may lack their value, or have an older one, in: {names}.',
+    advice:
+      'A broker group has lost values that had moved to it, and their former group no longer has all of them. Send the values again, or restore a newer backup. This is shown for seven days.',
+  },
   changesPending: {
     severity: 'warning',
     summary: 'Broker group {brokerName} cannot yet carry out changes of the cluster for: {names}.',

@@ -213,6 +213,7 @@ const cases: readonly (readonly [Changes, ...ProblemKind[]])[] = [
   [{ topology: { absentGroups: ['b'] } }, 'brokerGroupAbsent'],
   [{ master: { pendingChanges: 'topic orders' } }, 'changesPending'],
   [{ replica: { pendingChanges: 'topic orders' } }],
+  [{ master: { lostValues: 'prices' } }, 'movedValuesLost'],
   [differing('topic', { '+cleanup.policy': 'COMPACTION' }), 'topicFormatsDiffer'],
   [differing('topic', { order: true }, 6), 'topicSettingsDiffer', 'moreDifferences'],
   [differing('group', { retries: 3 }), 'groupSettingsDiffer'],

@@ -118,6 +118,7 @@ function masterProblems(group: BrokerGroup, gaps: readonly Gap[]): Problem[] {
   if (master.state === 'read only') problems.push([readOnlyKindOf(master), { address }]);
   if (!master.isInRoutes) problems.push(['masterNotInRoutes', { address }]);
   if (master.pendingChanges) problems.push(['changesPending', { names: master.pendingChanges }]);
+  if (master.lostValues) problems.push(['movedValuesLost', { names: master.lostValues }]);
   const gap = gaps.find((it) => it.brokerName === brokerName);
   if (gap !== undefined) problems.push(['figuresMissing', { error: gap.error }]);
   return problems;

@@ -146,10 +146,17 @@ function replicaOf(broker: WatchedBroker, { master, inSync }: Roles): Replica {
     ...bucketFactsOf(info),
     transactions: findTransactionFacts(info),
     retention: retentionFactsOf(info),
-    pendingChanges: info?.get('clusterChangesPending'),
+    ...troubledNamesOf(info),
     ...(tier && { tier }),
     ...(broker.settings.last?.mayWrite === false && { isClosed: true }),
     timersWaiting: timersWaiting(info),
+  };
+}
+
+function troubledNamesOf(info: WatchedBroker['figures']) {
+  return {
+    lostValues: info?.get('topicsWithLostValues'),
+    pendingChanges: info?.get('clusterChangesPending'),
   };
 }
 

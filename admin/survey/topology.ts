@@ -92,6 +92,8 @@ export interface Replica extends Server, BrokerFigures {
   readonly retention?: RetentionFacts;
   /** The first topics and groups with a change that waits here. Not every person may see them. */
   readonly pendingChanges?: string | undefined;
+  /** The first compacted topics that may lack values after a restore. Not every person may see them. */
+  readonly lostValues?: string | undefined;
   /** Whether `brokerPermission` forbids writes. */
   readonly isClosed?: boolean;
   /** Timer messages that are not due yet. */

@@ -60,7 +60,7 @@ function withoutNames(group: BrokerGroup): BrokerGroup {
   return {
     ...group,
     replicas: group.replicas.map(
-      ({ retention: _names, pendingChanges: _more, ...replica }) => replica,
+      ({ retention: _names, pendingChanges: _more, lostValues: _topics, ...replica }) => replica,
     ),
   };
 }

@@ -31,7 +31,12 @@ export const keyLayout = body({
 });
 export type KeyLayout = BodyOf<typeof keyLayout>;
 
-const generation = { groups: listOf(groupQueues), version: whole };
+/** A broker group has lost the values that came to it with the generations after the version `after`. */
+const valueLoss = body({ after: whole, brokerName: text });
+export type ValueLoss = BodyOf<typeof valueLoss>;
+
+/** With a `loss`, the move of this generation also fetches those values again. */
+const generation = { groups: listOf(groupQueues), loss: maybe(valueLoss), version: whole };
 
 const history = {
   /** Generations below this version are dropped. */
@@ -49,6 +54,8 @@ export type LayoutNews = BodyOf<typeof layoutNews>;
 export const layoutAnswer = body({
   /** Only for a compacted topic: the group has fetched all values for its queues of this version. */
   filled: maybe(whole),
+  /** The group has had keys, and lacks the topic although nobody has deleted it there. */
+  isEmptied: maybe(bool),
   /** The version of the oldest generation that has messages there which may still be read in order. */
   neededFrom: whole,
   news: layoutNews,
@@ -92,6 +99,10 @@ export const layoutEntry = body({
   filling: maybe(
     body({ version: whole, leftAt: whole, brokerName: text, queueId: int, offset: whole }),
   ),
+  /** When this group last found that lost values could not all be fetched again. */
+  lostMs: maybe(whole),
+  /** Where the own queues ended when each master took its first key of the newest generation. */
+  terms: maybe(listOf(body({ atMs: whole, ends: listOf(whole) }))),
   /** When a producer last chose a queue by itself, to the hour. */
   unplacedMs: maybe(whole),
 });

@@ -225,6 +225,12 @@ export const topicRequests = {
       offset: long,
     }),
     /** At the end, there is no next place. */
-    response: header({ nextQueueId: optional(int), nextOffset: optional(long), recordsMax: long }),
+    response: header({
+      nextQueueId: optional(int),
+      nextOffset: optional(long),
+      recordsMax: long,
+      /** A compaction may have removed some of the messages, because their move had ended. */
+      isSwept: optional(flag),
+    }),
   },
 } as const satisfies BrokerRequestTable;

@@ -210,10 +210,11 @@ export class CompactedQueue {
       while (!this.state.isDamaged && (this.#state.cleanEnd < pairs.end || this.#needsSweep)) {
         const { logStart, moved, state } = this;
         const sweptVersion = this.#needsSweep ? moved?.version : state.sweptVersion;
+        const sweeps = (sweptVersion ?? 0) >= (moved?.version ?? 0);
         const readers = findReaders(this.queue);
         const plan = { pairs, logStart, readers, needsRoom: guard.needsRoom, tableBytesMax };
         yield* this.#replace(freeRatio, function* (write) {
-          const cleanEnd = yield* rewrite({ ...state, ...plan, moved, write });
+          const cleanEnd = yield* rewrite({ ...state, ...plan, moved, sweeps, write });
           const reliedEnd = Math.max(state.reliedEnd, cleanEnd);
           return { ...state, cleanEnd, reliedEnd, sweptVersion };
         });

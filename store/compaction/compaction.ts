@@ -263,6 +263,11 @@ export class Compaction {
     return compacted === undefined ? 0 : filesEndOf(compacted);
   }
 
+  /** The queue still has the messages that have left with the moves after this `MovedKeys.version`. */
+  sweptVersionOf(queue: ConsumeQueue): number {
+    return compactedOf(queue)?.state.sweptVersion ?? 0;
+  }
+
   facts(): CompactionFacts[] {
     return Array.from(this.#topics, ([topic, { queues }]) => {
       const sum = (count: (one: CompactedQueue) => number): number =>

@@ -12,7 +12,7 @@ import { QueueQuery } from '../reading/queue-reader.ts';
 export interface MovedKeys {
   /** Whether some new queue still lacks values. No tombstone is removed meanwhile. */
   readonly isMoving: boolean;
-  /** It grows with each move that has ended. */
+  /** It grows with each move that has ended, and is lower again while lost values are fetched. */
   readonly version: number;
   /** No message from this offset on has moved. */
   endOf(queueId: number): number;

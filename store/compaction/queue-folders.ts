@@ -31,7 +31,7 @@ export interface QueueState {
   readonly lacksKeys: boolean;
   /** The files must be rebuilt from their records. */
   readonly isDamaged: boolean;
-  /** The files have no messages that have left with the moves up to this `MovedKeys.version`. */
+  /** The messages that have left with the moves up to this `MovedKeys.version` are removed, and no later ones. */
   readonly sweptVersion?: number | undefined;
 }
 

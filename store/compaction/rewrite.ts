@@ -34,6 +34,8 @@ export interface Rewrite {
   readonly logStart: number;
   readonly readers: TombstoneReaders;
   readonly moved: MovedKeys | undefined;
+  /** Whether the messages that have left are removed. */
+  readonly sweeps: boolean;
   readonly needsRoom: boolean;
   readonly tableBytesMax: number;
   readonly write: (records: readonly Buffer[]) => Work;
@@ -41,7 +43,7 @@ export interface Rewrite {
 
 /** Returns the new end of the clean part. */
 export function* rewrite(plan: Rewrite): Work<number> {
-  const { cleanEnd, logStart, moved, needsRoom, pairs, readers, write } = plan;
+  const { cleanEnd, logStart, moved, needsRoom, pairs, readers, sweeps, write } = plan;
   const readEnd = needsRoom ? Infinity : readers.firstUnread;
   const oldEnd = moved?.isMoving === true ? 0 : Math.min(cleanEnd, logStart, readEnd);
   const records =
@@ -53,7 +55,7 @@ export function* rewrite(plan: Rewrite): Work<number> {
     const { key, properties, view } = record.read(bytes);
     const offset = view.queueOffset;
     if (offset === pairs.end - 1 || key === '') return true;
-    if (moved?.placeOf(view.queueId, offset, properties) === 'left') return false;
+    if (sweeps && moved?.placeOf(view.queueId, offset, properties) === 'left') return false;
     if (offset >= notedEnd) return true;
     if (newest.of(key) > offset) return false;
     if (offset >= oldEnd || !record.isTombstone) return true;

@@ -59,16 +59,24 @@ test('a restored group learns that its keys have moved, and shows no old value',
     expect(await read(it)).toEqual(valuesWith('new'));
   }));
 
-test('the values that a restored group confirms while the new group is down stay the newest', () =>
-  OneCluster.run('ab', async (it) => {
-    await moveAndRestore(it);
-    await it.kill('b');
-    await it.start('a');
-    await write(it, REWRITTEN, 'new');
-    await it.start('b');
-    await it.sleep(10_000);
-    expect(await read(it)).toEqual(valuesWith('new'));
-  }));
+test.each([0, 2])(
+  'the values that a restored group confirms while the new group is down stay the newest, after %i restarts',
+  (restarts) =>
+    OneCluster.run('ab', async (it) => {
+      await moveAndRestore(it);
+      await it.kill('b');
+      await it.start('a');
+      await write(it, REWRITTEN, 'new');
+      for (let count = 0; count < restarts; count++) {
+        await it.kill('a');
+        await it.start('a');
+        await write(it, REWRITTEN.slice(0, 1), 'new');
+      }
+      await it.start('b');
+      await it.sleep(10_000);
+      expect(await read(it)).toEqual(valuesWith('new'));
+    }),
+);
 
 test('a restored group learns the layout before it confirms its first ordered message', () =>
   OneCluster.run('ab', async (it) => {

@@ -8,8 +8,8 @@ import type { Clock } from '../../../runtime/mod.ts';
 const HOLD_MS = 900;
 
 export class Doubt {
-  /** Where the own queues ended before this master took its first key. */
-  ends: readonly number[] | undefined;
+  /** True once a broker group has answered that would know of a missed generation. */
+  isCompared = false;
   readonly #clock: Clock;
   /** Infinity until the first send comes. */
   #heldUntilMs: number;

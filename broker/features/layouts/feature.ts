@@ -9,6 +9,7 @@ import { Fillings } from './fillings.ts';
 import { Holds } from './holds.ts';
 import { expireKeyedSends } from './keyed-sends.ts';
 import { LiteHolds } from './lite-holds.ts';
+import { listLostValues } from './losses.ts';
 import { Peers } from './peers.ts';
 import { isKeyed, Placement, type PlacementParts } from './placement.ts';
 import { Reports } from './reports.ts';
@@ -102,6 +103,7 @@ export function openLayouts(kernel: Kernel): Feature {
   return {
     handlers: layoutHandlers({ ...base, reports, reviews }, liteHolds),
     intercept: (next) => guardChanges({ ...base, reports, reviews }, next),
+    info: () => listLostValues(placements, kernel.clock.wallMs()),
     storePolicy: { findMovedKeys: (topic) => placements.get(topic)?.moves },
     services: { serving: { stop: () => holds.stop() } },
     onSettingsChanged(names) {

@@ -30,12 +30,21 @@ import type { Peers } from './peers.ts';
 import type { Placement } from './placement.ts';
 
 export interface FillingParts
-  extends Pick<Kernel, 'admission' | 'clock' | 'config' | 'intake' | 'journal' | 'role' | 'store'> {
+  extends Pick<
+    Kernel,
+    'admission' | 'clock' | 'config' | 'intake' | 'journal' | 'log' | 'role' | 'store'
+  > {
   readonly peers: Peers;
 }
 
 const START: Cursor = { queueId: 0, offset: 0 };
-const NOTHING: Leaving = { records: Buffer.alloc(0), next: undefined, recordsMax: 0 };
+/** The answer for a broker group that no longer has the topic. */
+const NOTHING: Leaving = {
+  records: Buffer.alloc(0),
+  next: undefined,
+  recordsMax: 0,
+  isSwept: true,
+};
 /** The table has this offset for a key that needs no copy. */
 const STRUCK_OUT = Infinity;
 /** So many of the newest messages of a queue are read without a pause. */
@@ -51,6 +60,7 @@ export class Filling {
   readonly #version: number;
   readonly #logChanges: number;
   readonly #signal: AbortSignal;
+  #hasLostValues = false;
 
   constructor(parts: FillingParts, placement: Placement, moves: Moves, signal: AbortSignal) {
     this.#parts = parts;
@@ -66,6 +76,7 @@ export class Filling {
     const placement = this.#placement;
     const version = this.#version;
     const sources = this.#moves.listSources();
+    if (this.#moves.lacksSources) this.#noteLostValues();
     const saved =
       placement.entry.filling?.version === version ? placement.entry.filling : undefined;
     const savedAt = sources.findIndex(
@@ -121,6 +132,7 @@ export class Filling {
     for (let cursor: Cursor | undefined = from; cursor !== undefined;) {
       const leaving = await this.#ask(source, cursor);
       this.#requireUnchanged();
+      if (leaving.isSwept && this.#moves.isAskedAgain(source)) this.#noteLostValues();
       yield leaving;
       cursor = leaving.next;
     }
@@ -199,6 +211,17 @@ export class Filling {
     const status = storeFitted(this.#parts.intake, { ...copy, originalOffset: Infinity });
     if (status === 'stored') return;
     throw new Failure('ServiceNotAvailable', `Cannot store a value: the store says ${status}`);
+  }
+
+  #noteLostValues(): void {
+    if (this.#hasLostValues) return;
+    this.#hasLostValues = true;
+    const { clock, log } = this.#parts;
+    this.#placement.noteFilling({ lostMs: Math.floor(clock.wallMs()) });
+    const topic = this.#placement.topic.name;
+    log.error('Lost values of a compacted topic may no longer be in their former queues', {
+      topic,
+    });
   }
 
   /** The originals may have been on disk for years. So a power cut must not take their copies. */

@@ -5,7 +5,7 @@ import type { Kernel } from '../../kernel/kernel.ts';
 import { Filling, type FillingParts } from './filling.ts';
 import type { Placement } from './placement.ts';
 
-interface FillingsParts extends FillingParts, Pick<Kernel, 'internalErrors' | 'log'> {
+interface FillingsParts extends FillingParts, Pick<Kernel, 'internalErrors'> {
   readonly placements: ReadonlyMap<string, Placement>;
   readonly onFilled: (placement: Placement) => void;
 }
@@ -59,6 +59,8 @@ export class Fillings {
   async #fill(placement: Placement, signal: AbortSignal): Promise<void> {
     const { lacksValues, moves, topic } = placement;
     if (!lacksValues || moves === undefined || signal.aborted) return;
+    // A copy by an outdated layout would count as newer than the values of the missed generations.
+    if (placement.mayBeOutdated) return;
     try {
       await new Filling(this.#parts, placement, moves, signal).run();
       this.#failed.delete(placement);

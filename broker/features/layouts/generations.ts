@@ -5,7 +5,12 @@
  *
  * A generation without groups means that the topic has no layout, because a broker of it keeps none.
  */
-import type { GroupQueues, LayoutEntry, LayoutNews } from '../../../protocol/bodies/mod.ts';
+import type {
+  GroupQueues,
+  LayoutEntry,
+  LayoutNews,
+  ValueLoss,
+} from '../../../protocol/bodies/mod.ts';
 import { countQueues, crc32, type KeyQueue } from '../../../protocol/mod.ts';
 
 export type Generation = LayoutEntry['generations'][number];
@@ -27,15 +32,25 @@ export function groupsOf({ generations }: LayoutNews): Groups {
 }
 
 export function newsOf({ generations, keptFrom, moved, settled }: LayoutEntry): LayoutNews {
-  const shared = generations.map(({ groups, version }) => ({ groups, version }));
+  const shared = generations.map(({ groups, loss, version }) => ({ groups, loss, version }));
   return { generations: shared, keptFrom, moved, settled };
 }
 
-export function propose(entry: LayoutEntry, groups: Groups, wallMs: number): LayoutNews {
-  const second = Math.max(Math.floor(wallMs / 1000), Math.floor(versionOf(entry) / CHECKSUMS) + 1);
-  const bytes = Buffer.from(showGroups(groups));
+export function propose(
+  entry: LayoutEntry,
+  groups: Groups,
+  wallMs: number,
+  loss?: ValueLoss,
+): LayoutNews {
+  const second = Math.max(Math.floor(wallMs / 1000), secondOf(versionOf(entry)) + 1);
+  const bytes = Buffer.from(showGroups(groups) + (loss ? `/${loss.brokerName}:${loss.after}` : ''));
   const version = second * CHECKSUMS + ((crc32(bytes, 0, bytes.length) >>> 0) % CHECKSUMS);
-  return { ...NO_ENTRY, generations: [{ groups, version }] };
+  return { ...NO_ENTRY, generations: [{ groups, loss, version }] };
+}
+
+/** A generation with this version was proposed before the result, by the clock of its proposer. */
+export function proposedBeforeMs(version: number): number {
+  return (secondOf(version) + 1) * 1000;
 }
 
 /**
@@ -135,4 +150,8 @@ export function groupsFor(wishes: ReadonlyMap<string, number>): Groups {
 
 export function showGroups(groups: Groups): string {
   return groups.map(({ brokerName, queues }) => `${brokerName}:${queues}`).join(';');
+}
+
+function secondOf(version: number): number {
+  return Math.floor(version / CHECKSUMS);
 }

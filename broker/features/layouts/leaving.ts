@@ -25,6 +25,8 @@ export interface Leaving {
   readonly next: Cursor | undefined;
   /** All answers together have at most so many records. */
   readonly recordsMax: number;
+  /** Whether a compaction may have removed some of them, because their move had ended. */
+  readonly isSwept: boolean;
 }
 
 /** Throws a `Failure` if the asker must try again later. */
@@ -33,23 +35,31 @@ export async function readLeaving(
   { entry, moves, topic }: Placement,
   { layoutVersion, leftAt, takerName, ...cursor }: LeavingQuery,
 ): Promise<Leaving> {
-  if (moves === undefined || versionOf(entry) !== layoutVersion) {
+  // An asker that does not know that a move has ended may have lost its values. It must learn that first.
+  if (moves === undefined || versionOf(entry) !== layoutVersion || leftAt <= moves.version) {
     throw new Failure('ServiceNotAvailable', 'Cannot give the values: the layouts differ');
   }
   const ends = moves.endsAt(leftAt);
   const recordsMax = ends.reduce((sum, end) => sum + end, 0);
   const startOf = (id: number): number => (id === cursor.queueId ? cursor.offset : 0);
   const queueId = ends.findIndex((end, id) => id >= cursor.queueId && startOf(id) < end);
-  if (queueId < 0) return { records: Buffer.alloc(0), next: undefined, recordsMax };
+  if (queueId < 0) return { records: Buffer.alloc(0), next: undefined, recordsMax, isSwept: false };
   const queue = topic.stored.queue(queueId);
   const run = await store.compaction.readAll(queue, startOf(queueId), ends[queueId] ?? 0);
   if (run === undefined) throw unreadable(queueId);
   const records = run.records.filter((record) => {
     const { keyHash, offset } = keyedOf(record);
-    const isAsked = moves.findQueueId(keyHash, takerName) !== undefined;
+    const isAsked =
+      moves.findQueueId(keyHash, takerName) !== undefined && moves.isOwed(keyHash, leftAt);
     return isAsked && moves.findLeftAt(queueId, offset, keyHash) === leftAt;
   });
-  return { records: Buffer.concat(records), next: { queueId, offset: run.next }, recordsMax };
+  const isSwept = store.compaction.sweptVersionOf(queue) >= leftAt;
+  return {
+    records: Buffer.concat(records),
+    next: { queueId, offset: run.next },
+    recordsMax,
+    isSwept,
+  };
 }
 
 export function unreadable(queueId: number): Failure {

@@ -5,11 +5,12 @@
  * hidden if the key returns, because the key may have got a newer value meanwhile. A message that was
  * never in the queue of its key does not move: nobody knows whether it is the newest.
  */
-import type { LayoutEntry } from '../../../protocol/bodies/mod.ts';
+import type { LayoutEntry, ValueLoss } from '../../../protocol/bodies/mod.ts';
 import { findKeyQueue, type KeyQueue, type PropertyLookup } from '../../../protocol/mod.ts';
 import type { MovedKeys } from '../../../store/mod.ts';
 import { placingHashOf } from '../../tables/topics/key-placement.ts';
 import { type Generation, groupsOf, isSameQueue, versionOf } from './generations.ts';
+import { listOpenLosses, movedGroupsOf } from './losses.ts';
 
 /** The messages that have left one broker group with one generation. */
 export interface Source {
@@ -23,14 +24,35 @@ export class Moves implements MovedKeys {
   readonly #entry: LayoutEntry;
   readonly #brokerName: string;
   readonly #generations: readonly Generation[];
+  readonly #moved: number;
+  readonly #losses: readonly ValueLoss[];
 
   constructor(entry: LayoutEntry, brokerName: string) {
     this.#entry = entry;
     this.#brokerName = brokerName;
     this.#generations = entry.generations.filter(({ isLate }) => isLate !== true);
-    this.version = entry.moved ?? 0;
+    this.#moved = entry.moved ?? 0;
     const hasTarget = entry.generations.length > 1 && groupsOf(entry).length > 0;
-    this.isMoving = hasTarget && this.version < versionOf(entry);
+    this.isMoving = hasTarget && this.#moved < versionOf(entry);
+    this.#losses = this.isMoving ? listOpenLosses(entry) : [];
+    this.version = Math.min(this.#moved, ...this.#losses.map(({ after }) => after));
+  }
+
+  /** Whether lost values have come with generations that are dropped. Nobody knows their former queues. */
+  get lacksSources(): boolean {
+    return this.#losses.some(({ after }) => after < this.#entry.keptFrom);
+  }
+
+  /** Whether the source is asked only for values that another broker group has lost. */
+  isAskedAgain({ brokerName, leftAt }: Source): boolean {
+    return leftAt <= this.#moved && this.#losses.some((it) => it.brokerName !== brokerName);
+  }
+
+  /** Whether a message that has left with this version may still be missing in the queue of its key. */
+  isOwed(keyHash: number, leftAt: number): boolean {
+    if (leftAt > this.#moved) return true;
+    const holder = findKeyQueue(movedGroupsOf(this.#entry), keyHash)?.brokerName;
+    return this.#losses.some(({ after, brokerName }) => brokerName === holder && leftAt > after);
   }
 
   endOf(queueId: number): number {
@@ -67,9 +89,8 @@ export class Moves implements MovedKeys {
     return queue?.brokerName === brokerName ? queue.queueId : undefined;
   }
 
-  /** Where the own queues ended when the generation began. Empty if nothing is leaving with it. */
+  /** Where the own queues ended when the generation began. */
   endsAt(leftAt: number): readonly number[] {
-    if (leftAt <= this.version) return [];
     return this.#generations.find(({ version }) => version === leftAt)?.starts ?? [];
   }
 

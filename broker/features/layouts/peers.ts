@@ -17,10 +17,11 @@ import type { Leaving, LeavingQuery } from './leaving.ts';
 /**
  * Why a group gives no answer.
  * - `gone`: it lacks the topic, or was forgotten. It has no messages that anybody must wait for.
+ * - `emptied`: like `gone`, but its store has lost the topic after values had moved to it.
  * - `foreign`: it keeps no layout for the topic, like a broker of RocketMQ.
  * - `silent`: it may come back.
  */
-export type Absence = 'gone' | 'foreign' | 'silent';
+export type Absence = 'gone' | 'emptied' | 'foreign' | 'silent';
 
 interface Asked {
   readonly brokerName: string;
@@ -48,7 +49,9 @@ export class Peers {
       groups.some(({ brokerName }) => brokerName === asked.brokerName),
     );
     const answer = await this.#ask({ ...asked, hasKeys }, EXCHANGE_KEY_LAYOUTS, request);
-    return typeof answer === 'string' ? answer : layoutAnswer.decode(answer.body);
+    if (typeof answer === 'string') return answer;
+    const decoded = layoutAnswer.decode(answer.body);
+    return decoded.isEmptied === true ? 'emptied' : decoded;
   }
 
   async readProgress(
@@ -67,9 +70,14 @@ export class Peers {
     const request = { header, timeoutMs: VALUES_MS };
     const answer = await this.#ask({ ...asked, hasKeys: true }, GET_LEAVING_VALUES, request);
     if (typeof answer === 'string') return answer;
-    const { nextOffset: offset = 0, nextQueueId: queueId, recordsMax } = answer.header;
+    const {
+      isSwept = false,
+      nextOffset: offset = 0,
+      nextQueueId: queueId,
+      recordsMax,
+    } = answer.header;
     const next = queueId === undefined ? undefined : { queueId, offset };
-    return { records: answer.body, next, recordsMax };
+    return { records: answer.body, next, recordsMax, isSwept };
   }
 
   async #ask<Q, A>(

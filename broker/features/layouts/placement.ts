@@ -10,6 +10,7 @@ import type {
   LayoutEntry,
   LayoutNews,
   OrderWait,
+  ValueLoss,
 } from '../../../protocol/bodies/mod.ts';
 import {
   countQueues,
@@ -22,9 +23,10 @@ import {
   PERMISSION,
   queueIndexOfHash,
 } from '../../../protocol/mod.ts';
-import { BoundedMap, sleep } from '../../../runtime/mod.ts';
+import { BoundedMap, DiskError, sleep } from '../../../runtime/mod.ts';
 import type { ConsumeQueue } from '../../../store/mod.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
+import type { KnownGroups } from '../../security/sharing/known-groups.ts';
 import { QUEUE_CHOICE } from '../../tables/topics/attributes.ts';
 import {
   AS_ASKED,
@@ -43,12 +45,15 @@ import {
   merge,
   mergeMissed,
   NO_ENTRY,
+  propose,
   showGroups,
   versionAt,
   versionOf,
 } from './generations.ts';
+import { isLossOpen, owesValues } from './losses.ts';
 import { Moves } from './moves.ts';
 import type { Layouts } from './table.ts';
+import { findMissedFrom, type Term, withTerm } from './terms.ts';
 
 type WithPlacement<F> = F extends (...all: infer A) => infer R
   ? (placement: Placement, ...all: A) => R
@@ -60,9 +65,19 @@ type PlacementHolds = {
 export interface PlacementParts
   extends Pick<
     Kernel,
-    'clock' | 'config' | 'journal' | 'log' | 'metadata' | 'role' | 'schedule' | 'store'
+    | 'clock'
+    | 'config'
+    | 'deletedTopics'
+    | 'internalErrors'
+    | 'journal'
+    | 'log'
+    | 'metadata'
+    | 'role'
+    | 'schedule'
+    | 'store'
   > {
   readonly layouts: Layouts;
+  readonly members: Pick<KnownGroups, 'names'>;
   readonly holds: PlacementHolds;
   /** Called when a send or a new generation waits for the other broker groups. */
   readonly onAwaited: (placement: Placement) => void;
@@ -111,6 +126,8 @@ export class Placement implements KeyPlacement {
   #refused: BoundedMap<number, true> | undefined;
   #hasUnplaced = false;
   #layingOut: Promise<void> | undefined;
+  /** Only until this master takes a generation. Then it knows the layout, and notes no term. */
+  #leading: { term?: Term; saving?: 'running' | 'done' | undefined } | undefined;
 
   constructor(parts: PlacementParts, topic: Topic) {
     this.#parts = parts;
@@ -161,12 +178,13 @@ export class Placement implements KeyPlacement {
   }
 
   get awaitsLayout(): boolean {
-    return this.mayLackLayout || this.doubt?.holdsSends === true;
+    return this.mayLackLayout || this.doubt?.holdsSends === true || this.#awaitsTerm;
   }
 
   whenLaidOut(): Promise<void> {
     if (this.doubt !== undefined) {
       this.doubt.noteWaitingSend();
+      this.#noteTerm();
       this.#parts.onAwaited(this);
     }
     return (this.#layingOut ??= this.#awaitLayout().finally(() => (this.#layingOut = undefined)));
@@ -206,6 +224,11 @@ export class Placement implements KeyPlacement {
 
   get isChanging(): boolean {
     return !this.#isSettled || this.isMoving || (this.#total > 0 && this.wish !== this.queues);
+  }
+
+  /** Whether no broker group has yet answered that would know of a generation which the store lacks. */
+  get mayBeOutdated(): boolean {
+    return this.doubt?.isCompared === false;
   }
 
   get hasChanged(): boolean {
@@ -279,18 +302,38 @@ export class Placement implements KeyPlacement {
   take(news: LayoutNews): void {
     const { log, onAwaited } = this.#parts;
     const before = this.entry;
+    const after = this.moves?.version ?? 0;
     this.#put(this.#merge(news));
+    if (this.entry.moved !== before.moved && this.#hasLostCopies) {
+      this.noteLoss({ after, brokerName: this.#parts.config.brokerName });
+    }
     if (versionOf(this.entry) === versionOf(before)) return;
-    this.doubt = undefined;
+    this.doubt = this.#leading = undefined;
     if (groupsOf(before).length === 0 && this.#mayHaveStrays) this.noteUnplaced();
     this.saveUnplaced();
     onAwaited(this);
-    if (before.generations.length === 0) return;
-    const queues = showGroups(groupsOf(this.entry)) || 'those of the route';
-    log.info('The keys of a topic go to other queues', { topic: this.topic.name, queues });
+    const queues = showGroups(groupsOf(this.entry));
+    if (before.generations.length === 0 || queues === showGroups(groupsOf(before))) return;
+    const facts = { topic: this.topic.name, queues: queues || 'those of the route' };
+    log.info('The keys of a topic go to other queues', facts);
   }
 
-  noteFilling(progress: Pick<LayoutEntry, 'filled' | 'filling'>): void {
+  /** Adds a generation with the same queues, whose move fetches the lost values again. */
+  noteLoss(loss: ValueLoss): void {
+    const { clock, log } = this.#parts;
+    if (isLossOpen(this.entry, loss)) return;
+    const facts = { topic: this.topic.name, brokerName: loss.brokerName };
+    log.warn('A broker group has lost values of a compacted topic. They are fetched again', facts);
+    this.take(propose(this.entry, groupsOf(this.entry), clock.wallMs(), loss));
+  }
+
+  /** Call it when this broker becomes the master. */
+  beginDoubt(doubt: Doubt | undefined): void {
+    this.doubt = doubt;
+    this.#leading = {};
+  }
+
+  noteFilling(progress: Pick<LayoutEntry, 'filled' | 'filling' | 'lostMs'>): void {
     this.#put({ ...this.entry, ...progress });
   }
 
@@ -339,14 +382,25 @@ export class Placement implements KeyPlacement {
     return this.#isGroupOpen && this.topic.may(PERMISSION.write);
   }
 
+  get #hasLostCopies(): boolean {
+    const { entry, topic } = this;
+    return (entry.filled ?? 0) < (entry.moved ?? 0) && owesValues(this.#parts, topic.name, entry);
+  }
+
+  /** A value that is confirmed before its term is safe could count as part of an old copy. */
+  get #awaitsTerm(): boolean {
+    const isInDoubt = this.doubt !== undefined && this.queues > 0;
+    return isInDoubt && this.topic.isCompacted && this.#leading?.saving !== 'done';
+  }
+
   #merge(news: LayoutNews): LayoutEntry {
-    const { doubt, entry } = this;
+    const { entry } = this;
     const ends = this.#readEnds();
-    // A generation settles only with the answer of this group, so its store has forgotten that answer.
-    if (doubt?.ends === undefined || news.settled <= versionOf(entry)) {
-      return merge(entry, news, ends);
-    }
-    return fitToEnds(mergeMissed(entry, news, doubt.ends, this.#parts.clock.wallMs()), ends);
+    const from = findMissedFrom(entry, news, this.#leading?.term, ends);
+    const merged = from
+      ? mergeMissed(entry, news, from, this.#parts.clock.wallMs())
+      : merge(entry, news, ends);
+    return versionOf(merged) === versionOf(entry) ? merged : { ...merged, terms: undefined };
   }
 
   async #awaitLayout(): Promise<void> {
@@ -359,11 +413,33 @@ export class Placement implements KeyPlacement {
   /** Call it before a key is stored. */
   #holdsInDoubt(): boolean {
     const { doubt } = this;
+    // A doubt can end too early, because a large cluster does not notice each group that is down.
+    if (doubt !== undefined || this.topic.isCompacted) this.#noteTerm();
     if (doubt === undefined) return false;
     doubt.noteWaitingSend();
-    if (doubt.holdsSends) return true;
-    doubt.ends ??= this.#readEnds();
-    return false;
+    return doubt.holdsSends || this.#awaitsTerm;
+  }
+
+  #noteTerm(): void {
+    const leading = this.#leading;
+    if (leading === undefined || this.queues === 0) return;
+    const { clock, internalErrors, members } = this.#parts;
+    if (leading.term === undefined) {
+      leading.term = { atMs: Math.floor(clock.wallMs()), ends: this.#readEnds() };
+      const isKept = this.topic.isCompacted || members.names().length > 0;
+      if (isKept) this.#put(withTerm(this.entry, leading.term));
+    }
+    if (!this.#awaitsTerm || leading.saving !== undefined) return;
+    leading.saving = 'running';
+    const saving = this.makeSafe().then(
+      () => void (leading.saving = 'done'),
+      (error: unknown) => {
+        if (!(error instanceof Failure || error instanceof DiskError)) throw error;
+        // The next send tries again.
+        leading.saving = undefined;
+      },
+    );
+    internalErrors.watch('the save of a term', saving);
   }
 
   #staysRefused(keyHash: number, isFollower: boolean): boolean {

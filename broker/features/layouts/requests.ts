@@ -9,16 +9,19 @@ import {
 import { Failure, PERMISSION } from '../../../protocol/mod.ts';
 import type { AllHandlers, BrokerHandlers } from '../../kernel/hooks.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
-import { groupsOf, newsOf } from './generations.ts';
+import { groupsOf, NO_ENTRY, newsOf } from './generations.ts';
 import { findRouteRisk } from './keyed-sends.ts';
 import { readLeaving } from './leaving.ts';
 import type { LiteHolds } from './lite-holds.ts';
+import { owesValues } from './losses.ts';
 import type { Placement } from './placement.ts';
 import { findNeededFrom, type ProgressParts } from './progress.ts';
 import type { Reports } from './reports.ts';
 import type { Reviews } from './reviews.ts';
 
-interface RequestParts extends ProgressParts, Pick<Kernel, 'config' | 'role' | 'topics'> {
+interface RequestParts
+  extends ProgressParts,
+    Pick<Kernel, 'config' | 'deletedTopics' | 'role' | 'topics'> {
   readonly placements: ReadonlyMap<string, Placement>;
   readonly reports: Reports;
   readonly reviews: Reviews;
@@ -30,6 +33,7 @@ interface Addressed {
 }
 
 const NO_LAYOUT = { groups: [], isChanging: false, isCompacted: false };
+const EMPTIED = { isEmptied: true, neededFrom: 0, news: NO_ENTRY, wish: 0 };
 
 export function layoutHandlers(parts: RequestParts, lite: LiteHolds | undefined): BrokerHandlers {
   return {
@@ -45,6 +49,11 @@ export function layoutHandlers(parts: RequestParts, lite: LiteHolds | undefined)
 
     EXCHANGE_KEY_LAYOUTS: async ({ body, header }) => {
       const news = layoutNews.decode(body);
+      requireAddressed(parts, header);
+      const isMissing = parts.topics.find(header.topicName) === undefined;
+      if (isMissing && owesValues(parts, header.topicName, news)) {
+        return { body: layoutAnswer.encode(EMPTIED) };
+      }
       await requirePlacement(parts, header).load();
       const placement = requirePlacement(parts, header);
       placement.take(news);
@@ -66,9 +75,9 @@ export function layoutHandlers(parts: RequestParts, lite: LiteHolds | undefined)
 
     GET_LEAVING_VALUES: async ({ header }) => {
       const placement = requirePlacement(parts, header);
-      const { next, records, recordsMax } = await readLeaving(parts, placement, header);
+      const { isSwept, next, records, recordsMax } = await readLeaving(parts, placement, header);
       const place = { nextQueueId: next?.queueId, nextOffset: next?.offset };
-      return { header: { ...place, recordsMax }, body: records };
+      return { header: { ...place, recordsMax, isSwept: isSwept || undefined }, body: records };
     },
   };
 }
@@ -102,14 +111,14 @@ function findPlacement({ placements, topics }: RequestParts, topic: string): Pla
 }
 
 /** Only the master of the named group may say that the topic is missing. */
-function requirePlacement(
-  parts: RequestParts,
-  { brokerName, topicName: topic }: Addressed,
-): Placement {
-  const { config, role } = parts;
-  if (!role.isMaster || brokerName !== config.brokerName) {
-    throw new Failure('ServiceNotAvailable', 'Cannot answer: this broker is not that master');
-  }
+function requireAddressed({ config, role }: RequestParts, { brokerName }: Addressed): void {
+  if (role.isMaster && brokerName === config.brokerName) return;
+  throw new Failure('ServiceNotAvailable', 'Cannot answer: this broker is not that master');
+}
+
+function requirePlacement(parts: RequestParts, addressed: Addressed): Placement {
+  requireAddressed(parts, addressed);
+  const { topicName: topic } = addressed;
   const placement = findPlacement(parts, topic);
   if (placement !== undefined) return placement;
   throw new Failure(

@@ -53,6 +53,8 @@ export class Review {
   /** Returns what a change waits for, if anything. Throws a `Failure` if this master cannot save. */
   async run(): Promise<string | undefined> {
     const placement = this.#placement;
+    const { doubt } = placement;
+    const reachesAll = !this.#parts.sharing.mayLackChanges;
     await placement.load();
     const told = await placement.makeSafe();
     const finding = this.#findRoute();
@@ -65,11 +67,15 @@ export class Review {
     const answers = new Map(
       await Promise.all(Array.from(asking, async ([name, it]) => [name, await it] as const)),
     );
+    this.#noteEmptied(told, answers);
     // A newer generation has asked for another round.
     if (versionOf(placement.entry) !== versionOf(told)) return undefined;
     const silent = [...answers.keys()].filter((name) => answers.get(name) === 'silent');
     placement.mayLackLayout =
       told.generations.length === 0 && silent.length > 0 && !placement.hasMessages;
+    // No generation settles without each group of the one before it.
+    const hasWitness = groupsOf(told).some((it) => typeof answers.get(it.brokerName) === 'object');
+    if (doubt !== undefined) doubt.isCompared ||= hasWitness || reachesAll;
     this.#endMove(told, answers);
     return (await this.#settle(answers)) ?? this.#change(route, answers, silent);
   }
@@ -102,6 +108,15 @@ export class Review {
     };
     const others = [...names].filter((name) => name !== config.brokerName);
     return others.map((name) => [name, ask(name)] as const);
+  }
+
+  /** A group that has lost the whole topic cannot add a generation. It answers by the move that it was told. */
+  #noteEmptied(told: Placement['entry'], answers: Answers): void {
+    const placement = this.#placement;
+    if (placement.entry.moved !== told.moved) return;
+    for (const [brokerName, answer] of answers) {
+      if (answer === 'emptied') placement.noteLoss({ after: 0, brokerName });
+    }
   }
 
   /** Notes that the values of a compacted topic have moved, when each group of the layout says so. */
@@ -150,7 +165,7 @@ export class Review {
     if (route === undefined && present.length === 0) return 'a name server';
     const wanted = this.#findWanted(route ?? NO_ROUTE, answers);
     if (wanted === undefined || showGroups(wanted) === showGroups(present)) return undefined;
-    if (present.length === 0 && this.#mayMissGroups()) return 'a broker group that is down';
+    if (this.#mayOverrideMissing(present)) return 'a broker group that is down';
     if (entry.generations.length >= GENERATIONS_MAX) return 'the readers of older layouts';
     placement.take(propose(entry, wanted, this.#parts.clock.wallMs()));
     return undefined;
@@ -174,6 +189,12 @@ export class Review {
     if (foreign.length > 0 || orderTopicConf) return [];
     const groups = groupsFor(wishes);
     return groups.length === 0 ? undefined : groups;
+  }
+
+  /** A generation on top of an outdated one would end its move without the values of the missed ones. */
+  #mayOverrideMissing(present: Groups): boolean {
+    const { mayBeOutdated, topic } = this.#placement;
+    return present.length === 0 ? this.#mayMissGroups() : topic.isCompacted && mayBeOutdated;
   }
 
   /** The first layout of a used topic must be the mapping that its senders have had. */

@@ -54,7 +54,11 @@ export class Reviews {
     const isFresh = clock.monotonicMs() - this.#openedMs < FRESH_MS;
     const holdsSends = isFresh && members.names().length > 0;
     for (const placement of placements.values()) {
-      placement.doubt = placement.queues > 0 ? new Doubt(clock, { holdsSends }) : undefined;
+      const hasKeys = placement.queues > 0;
+      // Values may have come to a group that has no keys in its old copy.
+      const isDoubted = hasKeys || placement.topic.isCompacted;
+      const doubt = new Doubt(clock, { holdsSends: holdsSends && hasKeys });
+      placement.beginDoubt(isDoubted ? doubt : undefined);
     }
     this.#tick = clock.every(TICK_MS, () => this.#onTick());
     for (const placement of placements.values()) if (placement.isChanging) this.request(placement);
@@ -88,7 +92,8 @@ export class Reviews {
 
   #findPauseMs(placement: Placement, isBlocked: boolean) {
     const { members } = this.#parts;
-    const { awaitsLayout, entry, isChanging, isMoving } = placement;
+    const { doubt, entry, isChanging, isMoving, mayLackLayout } = placement;
+    const awaitsLayout = mayLackLayout || doubt?.holdsSends === true;
     const groups = groupsOf(entry);
     const hasLost = groups.some(({ brokerName }) => members.isForgotten(brokerName));
     if (awaitsLayout || hasLost || isMoving || (isChanging && isBlocked)) return PAUSE_MS.changing;

@@ -176,6 +176,10 @@ export const CHINESE_PROBLEMS = {
     'Broker 组 {brokerName} 属于本集群，但不在任何路由中。',
     '其消息无法读取，也不计入堆积。请恢复该组。移除组的过程中这属于正常现象；如果它已永久下线，请运行：gantry admin broker forget {brokerName}',
   ],
+  movedValuesLost: [
+    '{brokerName} 上以下主题的键可能缺少值，或只有较旧的值：{names}。',
+    '某个 Broker 组丢失了已迁入的值，而原来的组已不再保留全部这些值。请重新发送这些值，或恢复较新的备份。此提示会显示七天。',
+  ],
   changesPending: [
     'Broker 组 {brokerName} 暂时无法执行针对以下对象的集群变更：{names}。',
     '它每隔几秒重试一次。如果持续存在，主节点的日志会给出原因，例如达到上限或磁盘已满。',

@@ -1,7 +1,7 @@
 /** A change holds on every broker group, or its command says where it does not hold yet. */
 import { expect, test, vi } from 'vitest';
 import * as admin from '../../admin/mod.ts';
-import { newGroupConfig } from '../../client/mod.ts';
+import { Consumer, newGroupConfig } from '../../client/mod.ts';
 import { siteReport } from '../../protocol/bodies/mod.ts';
 import { addressesOf } from '../cluster/running-cluster.ts';
 import { MEETING_MS, ONE_QUEUE, OneCluster } from './world.ts';
@@ -165,6 +165,28 @@ test('a group that is added while the others are down, and gets a topic, takes t
     await it.sleep(MEETING_MS);
     expect(await it.routeOf('orders')).toEqual(['a', 'b']);
     expect(await it.routeOf('later')).toEqual(['b']);
+  }));
+
+test('a group that is added while the others are down takes the settings of consumer groups that it has met first', () =>
+  OneCluster.run('a', async (it) => {
+    const { connection } = it;
+    const { nameServers, runtime } = it.access;
+    const names = ['used', 'changed', 'unused'];
+    for (const name of names) await admin.createGroup(connection, name, { retries: 3 });
+    await admin.createTopic(connection, 'orders', ONE_QUEUE);
+    await it.kill('a');
+    await it.add('b');
+    await admin.createTopic(connection, 'later', ONE_QUEUE);
+    const options = { nameServers, group: 'used', subscriptions: { later: '*' } };
+    await using _consumer = await Consumer.start(runtime, options);
+    await it.sleep(1000);
+    const changed = { ...newGroupConfig('changed'), retryMaxTimes: 7 };
+    await connection.direct.putGroups(it.addressOf('b'), [changed]);
+    expect(await it.groupAt('b', 'used')).toEqual(newGroupConfig('used'));
+    await it.start('a');
+    await it.sleep(MEETING_MS);
+    const found = await Promise.all(names.map((name) => it.groupAt('b', name)));
+    expect(found.map((group) => group?.retryMaxTimes)).toEqual([3, 7, 3]);
   }));
 
 test('the first group of another broker set takes no topics', () =>

@@ -42,8 +42,10 @@ export function listOffers(resources: Resources, after: string, ageMs: number): 
 }
 
 /**
- * Call it before `takeTopics`, so that no consumer finds a topic here before its group's settings. The
- * groups are removed from `offers`, so that a later call brings back none that was deleted meanwhile.
+ * Call it before `takeTopics`, so that no consumer finds a topic here before its group's settings. A
+ * consumer may still have come first, for a topic that was created here. Its group then has the defaults,
+ * which are replaced. The groups are removed from `offers`, so that a later call brings back none that was
+ * deleted meanwhile.
  */
 export function takeGroups(parts: JoiningParts, offers: Offers): void {
   const groups = [...offers].filter(isOfKind('group'));
@@ -72,7 +74,7 @@ function create(
   const parts = entries.partsOf(kind, name);
   const isPlaced =
     versionOf(parts, PART.place) > endOf(parts) && parts.get(PART.place)?.value !== '*';
-  if (isPlaced || isDeleted(parts) || resources[kind].has(name)) return false;
+  if (isPlaced || isDeleted(parts) || resources[kind].isConfigured(name)) return false;
   try {
     resources[kind].put(name, settings);
     return true;

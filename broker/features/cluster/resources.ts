@@ -18,6 +18,8 @@ export type Settings = ReadonlyMap<string, string | undefined>;
 
 export interface Resource {
   has(name: string): boolean;
+  /** False if it is missing, or has only what its first use has given it. */
+  isConfigured(name: string): boolean;
   /** Creates or changes it. Throws a `Failure` if this broker refuses. */
   put(name: string, settings: Settings): void;
   remove(name: string, withOffsets: boolean): void | Promise<void>;
@@ -120,6 +122,7 @@ function topicsOf(parts: Parts): Resource {
   };
   return {
     has: (name) => topics.find(name) !== undefined,
+    isConfigured: (name) => topics.find(name) !== undefined,
     put(name, settings) {
       const present = findAsked(name);
       const { attributes, ...rest } = withFields(
@@ -181,8 +184,14 @@ function staysInPlace({ config, isCompacted, isLite, mapping }: Topic): boolean 
 }
 
 function groupsOf({ changes, groups }: Parts): Resource {
+  const defaults = settingsOf(subscriptionGroupConfig, subscriptionGroupConfig.fallback());
   return {
     has: (name) => groups.peek(name) !== undefined,
+    isConfigured(name) {
+      const config = groups.peek(name);
+      const settings = config ? [...settingsOf(subscriptionGroupConfig, config)] : [];
+      return settings.some(([setting, value]) => defaults.get(setting) !== value);
+    },
     put(groupName, settings) {
       const present = groups.peek(groupName) ?? {
         ...subscriptionGroupConfig.fallback(),

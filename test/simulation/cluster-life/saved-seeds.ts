@@ -11,4 +11,5 @@ export const savedSeeds: Readonly<Record<number, string>> = {
   15007: 'a delayed registration brought a deleted topic back into the routes',
   15511: 'in the first seconds of a cluster, a new group was taken for an old reader',
   17403: 'a move began during a read from the start, which ended with old values',
+  18023: 'a consumer reached an added broker group before the settings of its group did',
 };

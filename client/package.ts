@@ -61,9 +61,10 @@ export type {
 } from './messages/message.ts';
 export type { ConsumeStartedRecord } from './messages/trace-records.ts';
 export type { OpenTelemetry, Propagator, Span, Tracer } from './messages/tracing.ts';
+export { UnconfirmedSend } from './messages/unconfirmed-send.ts';
 export { Producer, type ProducerOptions } from './producer/producer.ts';
-export type { SendOptions } from './producer/sender.ts';
-export { UnconfirmedSend } from './producer/unconfirmed-send.ts';
+export { MissingReply } from './producer/requests.ts';
+export type { SendOptions } from './producer/send-options.ts';
 export type { StartOptions } from './session/abortable.ts';
 export { type ClientOptions, withTls } from './session/options.ts';
 export type { BrokerRoute, QueueRoute, TopicRoute } from './session/route.ts';

@@ -113,7 +113,7 @@ export {
   messagesIn,
   WHOLE_BATCH,
 } from './messages/batch.ts';
-export { compress, decompress } from './messages/compression.ts';
+export { CODECS, type Codec, compress, compressAside, decompress } from './messages/compression.ts';
 export * from './messages/dead-letters.ts';
 export { decompressAside } from './messages/decompress-aside.ts';
 export * from './messages/delay-levels.ts';

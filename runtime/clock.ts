@@ -22,6 +22,11 @@ export interface Clock {
    */
   endOfTurn(run: () => void): void;
   /**
+   * Called by a timer: runs `run` after the input that has arrived by now. A simulated clock lacks this
+   * method, because its timers never overtake input.
+   */
+  afterInput?(run: () => void): void;
+  /**
    * Blocks the whole thread without using the processor, for waits too short for a timer. A simulated
    * clock lacks this method, because its time passes only between events.
    */

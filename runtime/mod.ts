@@ -84,6 +84,7 @@ export {
 export type { StreamWriter } from './stream-connection.ts';
 export { StreamConnection, type StreamParts } from './stream-connection.ts';
 export { take } from './take.ts';
+export { startTimeout } from './timeout.ts';
 export {
   Certificates,
   contextOf,

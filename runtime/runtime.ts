@@ -22,9 +22,16 @@ export interface Runtime {
   readonly decompress: Decompress;
   readonly log: Log;
   readonly internalErrors: InternalErrors;
+  readonly compress: Compress;
   /** Absent if there is only one core. */
   readonly secondThread?: SecondThread | undefined;
 }
+
+/** Compresses beside the event loop. `bytes` must not change until the result is there. */
+export type Compress = (
+  bytes: Buffer,
+  how: { readonly format: 'zlib' | 'zstd'; readonly level: number },
+) => Promise<Buffer>;
 
 /**
  * The interface to a thread that works beside the event loop, on shared memory. The program that

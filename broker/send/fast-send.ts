@@ -4,7 +4,7 @@
  *
  * It either stores and acknowledges a message exactly as `send.ts` would, or does nothing and returns
  * false. So it accepts only simple cases: a single message, an existing topic without special features,
- * an existing queue, and no possible repeat of an idempotent send. A property test checks that both
+ * an existing queue, and no possible repeat of another send. A property test checks that both
  * paths behave alike.
  *
  * Delayed, transactional and priority messages take this path too, but allocate a few small objects.
@@ -23,6 +23,7 @@ import {
   PROPERTY,
   type PropertyList,
   parseDecimal,
+  REPEAT_FIELD,
   SENT_PROPERTIES_BYTES_MAX,
   SYS_FLAG,
 } from '../../protocol/mod.ts';
@@ -62,6 +63,7 @@ const RECONSUME_TIMES = letter('j');
 const RECONSUME_TIMES_MAX = letter('l');
 const BATCH = letter('m');
 const IN_DOUBT = letter(IN_DOUBT_FIELD);
+const REPEAT = letter(REPEAT_FIELD);
 const FOLLOWER = letter(FOLLOWER_FIELD);
 const ANY_QUEUE = letter(ANY_QUEUE_FIELD);
 const KEY_HASH = letter(KEY_HASH_FIELD);
@@ -157,7 +159,10 @@ export function readPlainSend(
 export function keepIfNew({ intake, duplicates }: SendParts, topic: Topic): boolean {
   const { output } = intake;
   const isIdempotent = topic.isIdempotent || output.isIdempotent;
-  if (!isIdempotent || !duplicates.mayHave(topic, output)) return true;
+  const mayBeStored = isIdempotent
+    ? duplicates.mayHave(topic, output)
+    : duplicates.mayBeOvertaken(topic, output);
+  if (!mayBeStored) return true;
   intake.undo(topic);
   return false;
 }
@@ -229,8 +234,7 @@ function findDestination(
   properties: PropertyList,
 ): Destination | TimedDestination | undefined {
   const { input } = parts.intake;
-  if (topic.isIdempotent) return undefined;
-  if (properties.has(PROPERTY.IDEMPOTENT)) return undefined;
+  if (mayBeDuplicate(parts, topic, properties)) return undefined;
   // Leave light queues to the slow path, because only the slow path checks access to them.
   const mayNeedAccess = parts.config.authorizationEnabled && !properties.has(PROPERTY.LITE_TOPIC);
   if (mayNeedAccess && properties.has(PROPERTY.INNER_MULTI_DISPATCH)) return undefined;
@@ -244,11 +248,21 @@ function findDestination(
   }
 }
 
+function mayBeDuplicate(
+  { duplicates }: SendParts,
+  topic: Topic,
+  properties: PropertyList,
+): boolean {
+  if (topic.isIdempotent || properties.has(PROPERTY.IDEMPOTENT)) return true;
+  if (!duplicates.awaitsFirstTries) return false;
+  return duplicates.isKeyOvertaken(topic, properties.get(PROPERTY.UNIQUE_KEY) ?? '');
+}
+
 /** Whether all required fields are present and no field needs the slow path. */
 function isPlainRequest(scan: HeaderScan, buffer: Buffer): boolean {
   if (scan.field(PRODUCER_GROUP) < 0 || scan.field(DEFAULT_TOPIC) < 0) return false;
   if (scan.field(RECONSUME_TIMES_MAX) >= 0 || scan.bodyStart === scan.bodyEnd) return false;
-  return isInt32(valueOf(scan, buffer, DEFAULT_QUEUES));
+  return scan.field(REPEAT) < 0 && isInt32(valueOf(scan, buffer, DEFAULT_QUEUES));
 }
 
 function isCalledBatch(scan: HeaderScan, buffer: Buffer): boolean {

@@ -32,7 +32,7 @@ import { delayLevelOf } from '../storing/delay-levels.ts';
 import { RECORD_BYTES_MAX } from '../storing/store-message.ts';
 import type { Topic } from '../tables/topics/topic.ts';
 import type { SendParts } from './fast-send.ts';
-import { answerDuplicate } from './idempotence/duplicate-answer.ts';
+import { answerDuplicate, fieldsOfParts } from './idempotence/duplicate-answer.ts';
 import { requireKeyHere } from './key-target.ts';
 import { asksForLightQueues } from './light-routing.ts';
 import {
@@ -83,7 +83,12 @@ export function sendBatch(parts: SlowSendParts, sent: SignedSend, target: SendTa
     sendWholeBatch(parts, request, target, { items: decodeBatch(body), properties: shared, key });
     return;
   }
-  if (answerIfDuplicate(parts, request, topic)) return;
+  const { stored, isWhole } = findStored(parts, request, topic);
+  if (isWhole) {
+    const duplicate = { command, connection, topic, properties: sharedProperties, isBatch: true };
+    answerDuplicate(parts, duplicate, stored);
+    return;
+  }
   requireKeyHere(target);
 
   requireRoom(bytes);
@@ -92,19 +97,24 @@ export function sendBatch(parts: SlowSendParts, sent: SignedSend, target: SendTa
   intake.input.extraProperties = extra;
   intake.input.scansExtraProperties = shared.length > 0;
   const logOffsets: LogOffset[] = [];
-  requireSent(appendRest(parts, topic, new BatchCursor(body), logOffsets), parts);
+  const item = new BatchCursor(body);
+  while (item.count < stored.length) item.next();
+  requireSent(appendRest(parts, topic, item, logOffsets), parts);
   if (isOneway(command)) return;
+  const firstOffset = reportedOffset(
+    target,
+    queueOffset(intake.output.queueOffset - logOffsets.length + 1),
+  );
   const fields = parts.answer.batchFields({
-    logOffsets,
+    logOffsets: stored.map(({ logOffset }) => logOffset).concat(logOffsets),
     queueId: target.reportedQueueId,
-    firstOffset: reportedOffset(
-      target,
-      queueOffset(intake.output.queueOffset - logOffsets.length + 1),
-    ),
+    firstOffset,
     key,
   });
+  const newOffsets = () => logOffsets.map((_, index) => firstOffset + index);
   intake.acknowledge(connection, command.opaque, command.serialization === 'ROCKETMQ', {
-    fields,
+    fields:
+      stored.length === 0 ? fields : { ...fields, ...fieldsOfParts(topic, stored, newOffsets()) },
     isBatch: true,
   });
 }
@@ -143,23 +153,18 @@ export function appendRest(
   }
 }
 
-/** If the batch was stored before, sends the earlier answer again and returns true. */
-function answerIfDuplicate(
-  parts: SlowSendParts,
-  { body: batch, command, connection, header }: SignedSend,
-  topic: Topic,
-): boolean {
-  const text = header.properties ?? '';
-  if (!topic.isIdempotent && !text.includes(PROPERTY.IDEMPOTENT)) return false;
+/** Returns the messages of the batch that are stored already, and whether these are all. */
+function findStored(parts: SlowSendParts, request: SignedSend, topic: Topic) {
+  const text = request.header.properties ?? '';
+  if (!parts.duplicates.mayFind(topic, text, request.command.fields)) {
+    return { stored: [], isWhole: false };
+  }
   const shared = parseProperties(text);
-  const messages = decodeBatch(batch).map(({ flag, body, properties }) => {
+  const messages = decodeBatch(request.body).map(({ flag, body, properties }) => {
     return { flag, body, properties: new Map([...parseProperties(properties), ...shared]) };
   });
-  const stored = parts.duplicates.find({ topic, storedIn: topic, messages });
-  if (stored === undefined) return false;
-  const duplicate = { command, connection, topic, properties: shared, isBatch: true };
-  answerDuplicate(parts, duplicate, stored);
-  return true;
+  const stored = parts.duplicates.find({ topic, storedIn: topic, messages, request });
+  return { stored, isWhole: stored.length === messages.length };
 }
 
 function requireBatchTopic(topic: Topic): void {
@@ -295,8 +300,8 @@ function sendWholeBatch(
   const shared = parseProperties(properties);
   const messages = [{ flag: header.flag, body, properties: shared }];
   const more = { batchUniqId: key };
-  const stored = parts.duplicates.find({ topic, storedIn: topic, messages });
-  if (stored !== undefined) {
+  const stored = parts.duplicates.find({ topic, storedIn: topic, messages, request });
+  if (stored.length > 0) {
     const duplicate = { command, connection, topic, properties: shared, isBatch: true, more };
     answerDuplicate(parts, duplicate, stored);
     return;

@@ -216,17 +216,18 @@ function sendOne(
 /** If the message was stored before, sends the earlier answer again and returns true. */
 function answerIfDuplicate(
   parts: SlowSendParts,
-  { body, command, connection, header }: SendRequest,
+  request: SendRequest,
   topic: Topic,
   destination: Destination | TimedDestination,
 ): boolean {
+  const { body, command, connection, header } = request;
   const text = header.properties ?? '';
-  if (!topic.isIdempotent && !text.includes(PROPERTY.IDEMPOTENT)) return false;
+  if (!parts.duplicates.mayFind(topic, text, command.fields)) return false;
   const properties = parseProperties(text);
   const messages = [{ flag: header.flag, body, properties }];
-  const stored = parts.duplicates.find({ topic, storedIn: destination.topic, messages });
-  const [first] = stored ?? [];
-  if (stored === undefined || first === undefined) return false;
+  const stored = parts.duplicates.find({ topic, storedIn: destination.topic, messages, request });
+  const [first] = stored;
+  if (first === undefined) return false;
   // Use the delivery time of the first send, even if this repeat asks for a relative delay.
   const outMs = Number(parseProperties(first.properties).get(PROPERTY.TIMER_OUT_MS));
   const key = properties.get(PROPERTY.UNIQUE_KEY) ?? '';

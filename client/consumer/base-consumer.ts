@@ -9,6 +9,7 @@ import {
 } from '../../protocol/mod.ts';
 import type { OutgoingMessage, OutgoingReply, ReceivedMessage } from '../messages/message.ts';
 import { encodeMessage } from '../messages/message-encoding.ts';
+import { sendOnce } from '../messages/unconfirmed-send.ts';
 import type { Inbox, LoopOptions } from './inbox.ts';
 import type { Member } from './member.ts';
 
@@ -54,7 +55,7 @@ export abstract class BaseConsumer implements AsyncDisposable, AsyncIterable<Rec
 
   /**
    * Answers a message that was sent with `request`. Rejects with a `RemoteRefusal` if its sender is no
-   * longer connected.
+   * longer connected, and with `UnconfirmedSend` if the broker's answer is lost.
    */
   reply(request: ReceivedMessage, reply: OutgoingReply): Promise<void> {
     return sendReply(this.#member, request, reply);
@@ -130,7 +131,10 @@ async function sendReply(
 
 async function send(member: Member, request: ReceivedMessage, reply: OutgoingMessage) {
   const { runtime, uniqueKeys } = member.session;
-  const { body, properties } = encodeMessage(reply, { keys: uniqueKeys, isIdempotent: false });
+  const { body, messageId, properties } = encodeMessage(reply, {
+    keys: uniqueKeys,
+    isIdempotent: false,
+  });
   const copied = [...request.properties]
     .filter(([name]) => COPIED.some((one) => one === name))
     .map(([name, value]) => formatProperty(name, value));
@@ -149,5 +153,8 @@ async function send(member: Member, request: ReceivedMessage, reply: OutgoingMes
     bname: request.brokerName,
   };
   const what = `reply to ${request.messageId}`;
-  await member.askMaster(request, brokerRequests.SEND_REPLY_MESSAGE_V2, { header, body, what });
+  const queue = { topic: reply.topic, brokerName: request.brokerName, queueId: 0 };
+  await sendOnce(messageId, queue, (onSent) =>
+    member.askMaster(request, brokerRequests.SEND_REPLY_MESSAGE_V2, { header, body, what, onSent }),
+  );
 }

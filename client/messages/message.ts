@@ -103,6 +103,11 @@ export type SendStatus = 'SEND_OK';
 
 export interface SendResult extends Placement {
   readonly status: SendStatus;
+  /**
+   * The messages of a batch follow each other from `queueOffset` on. If a broker's failure has cut the
+   * batch, they may not; this list then has the offset of each.
+   */
+  readonly queueOffsets?: readonly number[];
 }
 
 /** Where a broker has stored a message. */

@@ -9,25 +9,29 @@
  */
 
 import { RemoteRefusal } from '../../network/remoting/mod.ts';
-import { isDerivedTopic, PROPERTY, responseCodes } from '../../protocol/mod.ts';
+import { isDerivedTopic, responseCodes } from '../../protocol/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
-import type { OutgoingMessage, SendResult } from '../messages/message.ts';
-import { hasDelay } from '../messages/message-encoding.ts';
+import type { SendResult } from '../messages/message.ts';
+import { isTooLarge, UnconfirmedSend } from '../messages/unconfirmed-send.ts';
+import type { SendOptions } from './send-options.ts';
 import { joinPayloads, type SendPayload } from './send-payload.ts';
-import type { Sender, SendOptions } from './sender.ts';
-import { isTooLarge, UnconfirmedSend } from './unconfirmed-send.ts';
+import type { Ticket } from './send-room.ts';
+import type { Sender } from './sender.ts';
 
 const BATCH_BYTES_MAX = 128 * 1024;
 /** Maximum characters in a batched message's properties. Every broker accepts this many in UTF-8. */
 const PROPERTIES_LENGTH_MAX = 8192;
+/** The number of batches while the topic's route is unknown. */
+const UNKNOWN_QUEUES = 64;
 /** After a broker has refused to take a batch, messages are sent one by one for this long. */
 const REFUSED_MS = 60_000;
 
 interface Waiting {
   readonly payload: SendPayload;
-  readonly resolve: (result: SendResult | Promise<SendResult>) => void;
-  readonly reject: (error: unknown) => void;
+  readonly ticket: Outcome;
 }
+
+type Outcome = Pick<Ticket<unknown, SendResult>, 'follow' | 'options' | 'reject' | 'resolve'>;
 
 export class AutoBatch {
   readonly #clock: Clock;
@@ -40,19 +44,18 @@ export class AutoBatch {
     this.#sender = sender;
   }
 
-  send(message: OutgoingMessage, payload: SendPayload, options: SendOptions): Promise<SendResult> {
+  send(payload: SendPayload, ticket: Outcome): void {
     const isAlone = this.#sender.running === 0 && this.#waiting.size === 0;
-    const isSpecial = !isPlain(message, payload) || this.#sender.mayHaveKey(payload);
-    if (isAlone || hasOptions(options) || isSpecial) {
+    const isSpecial = !mayJoin(payload) || this.#sender.mayHaveKey(payload);
+    if (isAlone || hasOptions(ticket.options) || isSpecial) {
       this.flush(payload.topic);
-      return this.#sender.send(payload, options);
+      ticket.follow(this.#sender.send(payload, ticket.options));
+      return;
     }
     if (this.#waiting.size === 0) this.#clock.endOfTurn(() => this.flushAll());
     const waiting = this.#waiting.get(payload.topic) ?? [];
     if (waiting.length === 0) this.#waiting.set(payload.topic, waiting);
-    return new Promise((resolve, reject) => {
-      waiting.push({ payload, resolve, reject });
-    });
+    waiting.push({ payload, ticket });
   }
 
   flushAll(): void {
@@ -65,7 +68,7 @@ export class AutoBatch {
     if (waiting === undefined) return;
     this.#waiting.delete(topic);
     const isRefused = this.#clock.monotonicMs() < this.#refusedUntilMs;
-    const queues = (!isRefused && this.#sender.countQueues(topic)) || waiting.length;
+    const queues = isRefused ? waiting.length : this.#sender.countQueues(topic) || UNKNOWN_QUEUES;
     for (let start = 0, shares = 0; start < waiting.length; shares++) {
       const share = Math.ceil((waiting.length - start) / (queues - (shares % queues)));
       const batch = waiting.slice(start, endOfBatch(waiting, start, start + share));
@@ -76,23 +79,23 @@ export class AutoBatch {
   }
 
   #sendEach(batch: readonly Waiting[], options: SendOptions): void {
-    for (const { payload, resolve } of batch) resolve(this.#sender.send(payload, options));
+    for (const { payload, ticket } of batch) ticket.follow(this.#sender.send(payload, options));
   }
 
   async #sendTogether(topic: string, batch: readonly Waiting[]): Promise<void> {
     const sender = this.#sender;
-    const endMs = this.#clock.monotonicMs() + sender.timeoutMs;
+    const endMs = sender.time.monotonicMs() + sender.timeoutMs;
     try {
       const payloads = batch.map(({ payload }) => payload);
-      resolveEach(batch, await sender.send(joinPayloads(topic, payloads, sender.isIdempotent), {}));
+      const joined = joinPayloads(topic, payloads, sender.isIdempotent === true);
+      resolveEach(batch, await sender.send(joined, {}));
     } catch (error) {
       if (!isRefusedAsBatch(error)) {
-        for (const { payload, reject } of batch) reject(errorOf(payload, error));
+        for (const { payload, ticket } of batch) ticket.reject(errorOf(payload, error));
         return;
       }
-      const nowMs = this.#clock.monotonicMs();
-      this.#refusedUntilMs = nowMs + REFUSED_MS;
-      this.#sendEach(batch, { timeoutMs: Math.max(1, endMs - nowMs) });
+      this.#refusedUntilMs = this.#clock.monotonicMs() + REFUSED_MS;
+      this.#sendEach(batch, { timeoutMs: Math.max(1, endMs - sender.time.monotonicMs()) });
     }
   }
 }
@@ -102,13 +105,11 @@ function hasOptions({ queue, signal, timeoutMs }: SendOptions): boolean {
 }
 
 /** Whether the message can be batched without changing how brokers and proxies treat it. */
-function isPlain(message: OutgoingMessage, payload: SendPayload): boolean {
-  const { flag, givenId, properties, sysFlag, topic } = payload;
-  if (sysFlag !== 0 || flag !== (flag | 0) || givenId !== undefined) return false;
-  if (properties.length > PROPERTIES_LENGTH_MAX || isDerivedTopic(topic)) return false;
-  if (message.properties?.[PROPERTY.POP_CHECK_POINT] !== undefined) return false;
-  if (message.priority !== undefined || message.liteTopic !== undefined) return false;
-  return message.waitForStore !== false && !hasDelay(message);
+function mayJoin({ flag, givenId, isPlain, properties, sysFlag, topic }: SendPayload): boolean {
+  if (isPlain !== true || sysFlag !== 0 || flag !== (flag | 0) || givenId !== undefined) {
+    return false;
+  }
+  return properties.length <= PROPERTIES_LENGTH_MAX && !isDerivedTopic(topic);
 }
 
 /** Returns the end index of the batch that begins at `start`, with `start < end <= endMax`. */
@@ -124,15 +125,15 @@ function endOfBatch(waiting: readonly Waiting[], start: number, endMax: number):
 
 /** The answer to a batch has the offset ids of all messages, and the queue offset of the first. */
 function resolveEach(batch: readonly Waiting[], result: SendResult): void {
-  const { queue, status } = result;
+  const { queue, queueOffsets, status } = result;
   const ids = result.offsetMessageId.split(',');
-  for (const [at, { payload, resolve }] of batch.entries()) {
-    resolve({
+  for (const [at, { payload, ticket }] of batch.entries()) {
+    ticket.resolve({
       status,
       messageId: payload.messageId,
       offsetMessageId: ids[at] ?? '',
       queue,
-      queueOffset: result.queueOffset + at,
+      queueOffset: queueOffsets?.[at] ?? result.queueOffset + at,
       transactionId: payload.messageId,
       recallHandle: undefined,
     });

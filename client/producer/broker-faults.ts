@@ -39,6 +39,10 @@ export class BrokerFaults {
     this.#probe = probe;
   }
 
+  isUnreachable(address: string): boolean {
+    return this.#unreachable.has(address);
+  }
+
   isFaulty(address: string): boolean {
     if (this.#unreachable.has(address)) return true;
     const open = this.#openCalls.get(address);
@@ -67,9 +71,9 @@ export class BrokerFaults {
   }
 
   /** Like `trackCall` for oneway requests, whose success does not prove that the broker is alive. */
-  async trackOneway(address: string, sending: Promise<void>): Promise<void> {
+  async trackOneway<T>(address: string, sending: Promise<T>): Promise<T> {
     try {
-      await sending;
+      return await sending;
     } catch (error) {
       this.#onError(address, error);
       throw error;

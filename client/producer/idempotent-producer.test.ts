@@ -30,8 +30,8 @@ test('a message that a broker may have does not go to another one', () =>
     const failed = outcomes.filter(({ status }) => status === 'rejected').length;
     expect(failed).toBeGreaterThan(0);
     expect(sendsTo(other)).toHaveLength(4 - failed);
-    // Each is tried three times there.
-    expect(sendsTo(silent)).toHaveLength(3 * failed);
+    // No repeat leaves before the broker answers a probe.
+    expect(sendsTo(silent)).toHaveLength(failed);
   }));
 
 test('a message that no broker can have goes on to the next one', () =>

@@ -113,28 +113,31 @@ describe('Producer', () => {
       expect(sendsTo(there)).toHaveLength(4);
     }));
 
-  test('waits for a broker that says nothing no longer than half of its time', () =>
-    world(2, async ({ brokers, producer, sendsTo, runtime: { clock } }) => {
-      const [silent, there] = brokers;
-      silent.host.pause(60_000);
-      const took: number[] = [];
-      const send = async (): Promise<void> => {
-        const fromMs = clock.monotonicMs();
-        await producer.send({ topic: 'T', body: 'x' });
-        took.push(clock.monotonicMs() - fromMs);
-      };
-      // Each broker gets two of them.
-      const first = Promise.all([send(), send(), send(), send()]);
-      await sleep(clock, 600);
-      expect(took).toHaveLength(2);
-      for (let count = 0; count < 10; count++) await send();
-      expect(Math.max(...took)).toBeLessThan(100);
-      await first;
-      expect(Math.max(...took)).toBeLessThan(1_600);
-      for (let count = 0; count < 10; count++) await send();
-      expect(sendsTo(silent)).toHaveLength(2);
-      expect(sendsTo(there)).toHaveLength(24);
-    }));
+  test('with idempotent: false, waits for a silent broker no longer than half of its time', () =>
+    withTopic(
+      { brokers: 2, queues: 2, producer: { idempotent: false } },
+      async ({ brokers, producer, sendsTo, runtime: { clock } }) => {
+        const [silent, there] = brokers;
+        silent.host.pause(60_000);
+        const took: number[] = [];
+        const send = async (): Promise<void> => {
+          const fromMs = clock.monotonicMs();
+          await producer.send({ topic: 'T', body: 'x' });
+          took.push(clock.monotonicMs() - fromMs);
+        };
+        // Each broker gets two of them.
+        const first = Promise.all([send(), send(), send(), send()]);
+        await sleep(clock, 600);
+        expect(took).toHaveLength(2);
+        for (let count = 0; count < 10; count++) await send();
+        expect(Math.max(...took)).toBeLessThan(100);
+        await first;
+        expect(Math.max(...took)).toBeLessThan(1_600);
+        for (let count = 0; count < 10; count++) await send();
+        expect(sendsTo(silent)).toHaveLength(2);
+        expect(sendsTo(there)).toHaveLength(24);
+      },
+    ));
 
   test('sends to a broker again soon after it is back, without a message to find out', () =>
     world(2, async ({ brokers, cluster, producer, sendsTo, runtime: { clock } }) => {

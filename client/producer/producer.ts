@@ -7,19 +7,24 @@ import type {
   ReceivedReply,
   SendResult,
 } from '../messages/message.ts';
-import type { EncodingOptions } from '../messages/message-encoding.ts';
 import { type ClientOptions, type StartArguments, withRuntime } from '../session/options.ts';
 import { Session } from '../session/session.ts';
 import { AutoBatch } from './auto-batch.ts';
 import { Requests } from './requests.ts';
-import { batchPayloadOf, payloadOf } from './send-payload.ts';
-import { Sender, type SenderOptions, type SendOptions } from './sender.ts';
+import { startersOf } from './send-kinds.ts';
+import { SendLine } from './send-line.ts';
+import { type SenderOptions, type SendOptions, sendSettingsOf } from './send-options.ts';
+import type { Sender } from './sender.ts';
 
 const { RECALL_MESSAGE } = brokerRequests;
 const NO_OPTIONS: SendOptions = {};
 
 export interface ProducerOptions extends ClientOptions, Partial<SenderOptions> {
-  /** If true, Gantry's brokers store a message only once, even if it is resent after a lost answer. */
+  /**
+   * If absent, Gantry's brokers store a send once, even if the producer repeats it after a lost answer.
+   * If true, they also store a message once that you send several times with the same `messageId`. If
+   * false, a repeat may go to another broker group: fewer sends fail, but some are stored twice.
+   */
   readonly idempotent?: boolean;
   /**
    * Whether messages that are sent in the same turn of the event loop are batched; true if absent. No
@@ -31,29 +36,32 @@ export interface ProducerOptions extends ClientOptions, Partial<SenderOptions> {
 /** Sends messages and requests. */
 export class Producer implements AsyncDisposable {
   readonly #session: Session;
+  readonly #line: SendLine;
   readonly #sender: Sender;
   readonly #requests: Requests;
   readonly #group: string;
-  readonly #encoding: EncodingOptions;
-  readonly #autoBatch: AutoBatch | undefined;
+  readonly #starters: ReturnType<typeof startersOf>;
+  #closing: Promise<void> | undefined;
 
   private constructor(runtime: Runtime, options: ProducerOptions) {
-    const {
-      autoBatch = true,
-      group = 'GANTRY_PRODUCER',
-      idempotent: isIdempotent = false,
-    } = options;
+    const { autoBatch = true, group = 'GANTRY_PRODUCER', idempotent } = options;
     requireGroupName(group);
+    const settings = sendSettingsOf({ ...options, group });
     this.#group = group;
     const membership = { producerDataSet: [{ groupName: group }], consumerDataSet: [] };
     this.#session = new Session(runtime, options, {
       membership: () => membership,
       onRequest: (command) => this.#requests.onRequest(command),
     });
-    this.#sender = new Sender(this.#session, { ...options, group }, isIdempotent);
+    this.#line = new SendLine(this.#session, settings, idempotent);
+    this.#sender = this.#line.sender;
     this.#requests = new Requests(this.#session, this.#sender);
-    this.#encoding = { keys: this.#session.uniqueKeys, isIdempotent };
-    this.#autoBatch = autoBatch ? new AutoBatch(runtime.clock, this.#sender) : undefined;
+    this.#starters = startersOf({
+      line: this.#line,
+      requests: this.#requests,
+      encoding: { keys: this.#session.uniqueKeys, isIdempotent: idempotent === true },
+      autoBatch: autoBatch ? new AutoBatch(runtime.clock, this.#sender) : undefined,
+    });
   }
 
   /** Throws a `Failure` if an option is wrong. Connections are opened when first needed. */
@@ -82,7 +90,7 @@ export class Producer implements AsyncDisposable {
    * Resolves once the message is stored as safely as the broker promises. Rejects with
    * `UnconfirmedSend` if any try may have stored it. Otherwise the message is not stored, and it rejects
    * with the error of the last try. If that error only says that no broker was left, its `cause` is an
-   * earlier error.
+   * earlier error. If the producer is full, the send first waits for room.
    */
   send(message: OutgoingMessage, options: SendOptions = NO_OPTIONS): Promise<SendResult> {
     const { tracing } = this.#session;
@@ -92,34 +100,50 @@ export class Producer implements AsyncDisposable {
   }
 
   /**
-   * Sends a message and resolves with the first reply of a consumer. If no reply arrives in time,
-   * rejects with the `NetworkError` `TimedOut`. The message may still be consumed later.
+   * Sends a message and resolves with the first reply of a consumer. If the message is stored and no
+   * reply arrives in time, rejects with `MissingReply`. Other errors are those of `send`.
    */
   request(message: OutgoingMessage, options: SendOptions = {}): Promise<ReceivedReply> {
-    return this.#session.sendTraced([message], async (stamp) => {
-      this.#autoBatch?.flush(message.topic);
-      return this.#requests.request(payloadOf(stamp(message), this.#encoding), options);
+    const { room } = this.#line;
+    return this.#session.sendTraced([message], (stamp) => {
+      const reply = Promise.withResolvers<ReceivedReply>();
+      const input = { message: this.#line.keep(stamp(message)), reply };
+      room.enter(input, options, this.#starters.request).catch(reply.reject);
+      return reply.promise;
     });
   }
 
-  /** Sends messages of one topic in one request: either all are stored or none. */
+  /** Sends messages of one topic in one request, to one queue. */
   async sendBatch(
     messages: readonly OutgoingMessage[],
     options: SendOptions = {},
   ): Promise<SendResult> {
+    const line = this.#line;
     return this.#session.sendTraced(messages, (stamp) => {
-      const payload = batchPayloadOf(messages.map(stamp), this.#encoding);
-      this.#autoBatch?.flush(payload.topic);
-      return this.#sender.send(payload, options);
+      const kept: readonly OutgoingMessage[] = messages.map((message) => line.keep(stamp(message)));
+      return line.room.enter(kept, options, this.#starters.batch);
     });
   }
 
   /** Sends without asking for an answer, so the caller never learns whether the message was stored. */
   async sendOneway(message: OutgoingMessage, options: SendOptions = {}): Promise<void> {
-    this.#autoBatch?.flush(message.topic);
+    const line = this.#line;
     await this.#session.sendTraced([message], (stamp) =>
-      this.#sender.sendOneway(payloadOf(stamp(message), this.#encoding), options),
+      line.room.enter(line.keep(stamp(message)), options, this.#starters.oneway),
     );
+  }
+
+  /**
+   * Resolves when a send would start at once. A loop that awaits this before each send needs constant
+   * memory. Rejects if the producer is closed.
+   */
+  waitForRoom(): Promise<void> {
+    return this.#line.room.whenFree();
+  }
+
+  /** Resolves when all sends that were called before have succeeded or failed. It never rejects. */
+  flush(): Promise<void> {
+    return this.#line.room.flush();
   }
 
   /**
@@ -134,13 +158,13 @@ export class Producer implements AsyncDisposable {
     await this.#session.remoting.request(address, RECALL_MESSAGE, { header, timeoutMs });
   }
 
-  /** Closes the connections. Sends and requests that still wait are rejected. */
-  async close(): Promise<void> {
-    this.#requests.close();
-    this.#autoBatch?.flushAll();
-    this.#sender.close();
-    await this.#session.leave({ producerGroup: this.#group });
-    await this.#session.close();
+  /**
+   * Refuses new sends, waits for the others as `flush` does, and closes the connections. Requests that
+   * then still wait for a reply are rejected.
+   */
+  close(): Promise<void> {
+    this.#closing ??= this.#close();
+    return this.#closing;
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -153,14 +177,15 @@ export class Producer implements AsyncDisposable {
   }
 
   #send(message: OutgoingMessage, options: SendOptions): Promise<SendResult> {
-    // This method is not `async`, because that would cost a second promise for each message.
-    try {
-      const payload = payloadOf(message, this.#encoding);
-      return (
-        this.#autoBatch?.send(message, payload, options) ?? this.#sender.send(payload, options)
-      );
-    } catch (error) {
-      return Promise.reject(error as Error);
-    }
+    const line = this.#line;
+    return line.room.enter(line.keep(message), options, this.#starters.message);
+  }
+
+  async #close(): Promise<void> {
+    await this.#line.room.close();
+    this.#requests.close();
+    this.#line.stop();
+    await this.#session.leave({ producerGroup: this.#group });
+    await this.#session.close();
   }
 }

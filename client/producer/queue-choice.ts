@@ -1,4 +1,4 @@
-/** Chooses where a message goes: its queue, and the broker group of an idempotent message. */
+/** Chooses where a message goes: its queue, and the broker group of a repeat. */
 import type { Clock, Random } from '../../runtime/mod.ts';
 import type { MessageQueue } from '../messages/message.ts';
 import { brokerForId, type QueueRoute, queueForKey, type TopicRoute } from '../session/route.ts';
@@ -86,29 +86,33 @@ export class LiteRoutes {
 }
 
 /**
- * Pins an idempotent message to one broker group. Only that group can recognize a message that it
+ * Pins a message whose answer was lost to one broker group. Only that group can recognize a message that it
  * has stored already, so a retry on another group might store it twice.
  */
 export class BrokerPin {
-  /** Whether the producer is idempotent, or a broker has said that the topic is. */
-  isIdempotent: boolean;
+  /** False with `idempotent: false`, until a broker says that the topic is idempotent. */
+  staysInDoubt: boolean;
   /** The pinned broker group. Undefined as long as the message may go to any group. */
   brokerName: string | undefined;
   /** For a message with a key: the queue that may have it already, although the key may have moved. */
   queueOfKey: MessageQueue | undefined;
   /** For a message with a key: its place among the unfinished sends of that key. */
   turn: KeyTurn | undefined;
+  readonly #isIdempotent: boolean;
   readonly #payload: SendPayload;
 
-  constructor(isIdempotent: boolean, payload: SendPayload) {
-    this.isIdempotent = isIdempotent;
+  constructor(isIdempotent: boolean | undefined, payload: SendPayload) {
+    this.staysInDoubt = isIdempotent !== false;
+    this.#isIdempotent = isIdempotent === true;
     this.#payload = payload;
   }
 
   noteRoute(route: TopicRoute): void {
     const { givenId } = this.#payload;
     // The application may send its own id twice. Choose the group by id, so both sends go to one group.
-    if (this.isIdempotent && givenId !== undefined) this.brokerName ??= brokerForId(route, givenId);
+    if (this.#isIdempotent && givenId !== undefined) {
+      this.brokerName ??= brokerForId(route, givenId);
+    }
   }
 
   /** Call it when the send has ended. */
@@ -118,6 +122,6 @@ export class BrokerPin {
 
   /** Call it after a try that may have stored the message in `queue`. */
   noteDoubt(queue: MessageQueue): void {
-    if (this.isIdempotent) this.brokerName = queue.brokerName;
+    if (this.staysInDoubt) this.brokerName = queue.brokerName;
   }
 }

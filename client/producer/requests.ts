@@ -15,21 +15,45 @@ import {
   parseProperties,
   replyTopic,
 } from '../../protocol/mod.ts';
-import { NetworkError } from '../../runtime/mod.ts';
-import type { ReceivedReply } from '../messages/message.ts';
+import { NetworkError, offAbort, onAbort, startTimeout } from '../../runtime/mod.ts';
+import type { Placement, ReceivedReply, SendResult } from '../messages/message.ts';
 import { decodeReply } from '../messages/message-decoding.ts';
-import { abortable } from '../session/abortable.ts';
+import { UnconfirmedSend } from '../messages/unconfirmed-send.ts';
 import { Registration } from '../session/registration.ts';
+import type { TopicRoute } from '../session/route.ts';
 import type { Session } from '../session/session.ts';
+import type { SendOptions } from './send-options.ts';
 import type { SendPayload } from './send-payload.ts';
-import type { Sender, SendOptions } from './sender.ts';
+import type { Sender } from './sender.ts';
+
+/** A request is stored, but no reply has come in time. A consumer may still get the request. */
+export class MissingReply extends NetworkError {
+  /** Where the request is stored. */
+  readonly placement: Placement;
+
+  constructor(placement: Placement, timeoutMs: number) {
+    const reason = `none came within ${timeoutMs} ms; the request is stored`;
+    super('TimedOut', `Cannot get a reply from "${placement.queue.topic}": ${reason}`);
+    this.placement = placement;
+  }
+}
+
+export interface BegunRequest {
+  readonly sent: Promise<SendResult>;
+  readonly reply: Promise<ReceivedReply>;
+}
+
+interface Waiting {
+  readonly resolve: (reply: ReceivedReply) => void;
+  readonly giveUp: (cause: unknown) => void;
+}
 
 export class Requests {
   readonly #session: Session;
   readonly #sender: Sender;
   readonly #registration: Registration;
   /** The requests that wait for a reply, by correlation id. */
-  readonly #waiting = new Map<string, PromiseWithResolvers<ReceivedReply>>();
+  readonly #waiting = new Map<string, Waiting>();
 
   constructor(session: Session, sender: Sender) {
     this.#session = session;
@@ -37,30 +61,23 @@ export class Requests {
     this.#registration = new Registration(session, []);
   }
 
-  async request(payload: SendPayload, options: SendOptions): Promise<ReceivedReply> {
+  /**
+   * Sends a request. `sent` settles when the send has ended. `reply` rejects as a send does, or with
+   * `MissingReply`. After an abort or a close, a stored request gives `UnconfirmedSend`.
+   */
+  begin(payload: SendPayload, options: SendOptions): BegunRequest {
     const { clientId, runtime } = this.#session;
-    const { timeoutMs = this.#sender.timeoutMs, signal } = options;
+    const { timeoutMs = this.#sender.timeoutMs } = options;
     const id = runtime.random.bytes(16).toString('hex');
     const properties =
       payload.properties +
       formatProperty(PROPERTY.CORRELATION_ID, id) +
       formatProperty(PROPERTY.REPLY_TO_CLIENT, clientId) +
       formatProperty(PROPERTY.TTL, String(Math.ceil(timeoutMs)));
-    const reply = Promise.withResolvers<ReceivedReply>();
-    const timer = runtime.clock.after(timeoutMs, () => {
-      const message = `Cannot get a reply from "${payload.topic}": none came within ${timeoutMs} ms`;
-      reply.reject(new NetworkError('TimedOut', message));
-    });
-    this.#waiting.set(id, reply);
-    try {
-      signal?.throwIfAborted();
-      // The send is not awaited, because the reply may arrive before the send's answer.
-      this.#send({ ...payload, properties, isRequest: true }, options).catch(reply.reject);
-      return await abortable(reply.promise, signal);
-    } finally {
-      timer.cancel();
-      this.#waiting.delete(id);
-    }
+    const limits = { ...options, timeoutMs };
+    this.#register(payload.topic);
+    const sent = this.#sender.send({ ...payload, properties, isRequest: true }, limits);
+    return { sent, reply: this.#awaitReply(id, sent, limits) };
   }
 
   /** Handles a reply, and drops late or duplicate replies. Returns false for any other request. */
@@ -71,25 +88,55 @@ export class Requests {
     try {
       reply?.resolve(decodeReply(body, Number(fields['sysFlag']), properties));
     } catch (error) {
-      reply?.reject(error);
+      reply?.giveUp(error);
     }
     return NO_BODY;
   }
 
+  /** Call it when all sends have ended. */
   close(): void {
     this.#registration.close();
-    for (const reply of this.#waiting.values()) {
-      reply.reject(new Failure('IllegalOperation', 'Cannot get a reply: the producer is closed'));
+    const reason = new Failure('IllegalOperation', 'Cannot get a reply: the producer is closed');
+    for (const { giveUp } of this.#waiting.values()) giveUp(reason);
+  }
+
+  async #awaitReply(
+    id: string,
+    sent: Promise<SendResult>,
+    { signal, timeoutMs }: SendOptions & { readonly timeoutMs: number },
+  ): Promise<ReceivedReply> {
+    const { promise, reject, resolve } = Promise.withResolvers<ReceivedReply>();
+    // The reply may arrive before the send's answer. But only that answer tells how to fail.
+    const failAsStored = (errorOf: (stored: SendResult) => Error): void =>
+      void sent.then((stored) => reject(errorOf(stored)), reject);
+    const giveUp = (cause: unknown): void =>
+      failAsStored(
+        (it) => new UnconfirmedSend(it.messageId, { cause, queue: it.queue, placement: it }),
+      );
+    const abort = (): void => giveUp(signal?.reason);
+    const timer = startTimeout(this.#session.runtime.clock, timeoutMs, () =>
+      failAsStored((stored) => new MissingReply(stored, timeoutMs)),
+    );
+    sent.catch(reject);
+    onAbort(signal, abort);
+    this.#waiting.set(id, { resolve, giveUp });
+    try {
+      return await promise;
+    } finally {
+      timer.cancel();
+      offAbort(signal, abort);
+      this.#waiting.delete(id);
     }
   }
 
-  async #send(payload: SendPayload, options: SendOptions): Promise<void> {
-    const { topic } = payload;
-    const route = await this.#session.routes.find(topic);
-    for (const { cluster } of route?.brokers ?? []) {
-      this.#registration.add(topic);
-      this.#registration.add(replyTopic(cluster));
-    }
-    await this.#sender.send(payload, options);
+  /** A failed lookup is left to the send, which shares it. */
+  #register(topic: string): void {
+    const add = (route: TopicRoute | undefined): void => {
+      for (const { cluster } of route?.brokers ?? []) {
+        this.#registration.add(topic);
+        this.#registration.add(replyTopic(cluster));
+      }
+    };
+    this.#session.routes.find(topic).then(add, () => undefined);
   }
 }

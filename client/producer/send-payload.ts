@@ -1,6 +1,5 @@
 /** The content of one send request, independent of its queue: a message or a batch of messages. */
 import {
-  compress,
   encodeBatch,
   Failure,
   isRetryTopic,
@@ -17,8 +16,6 @@ import {
   keyTextOf,
 } from '../messages/message-encoding.ts';
 
-const COMPRESS_BYTES_MIN = 4096;
-
 export interface SendPayload extends MessageKeys {
   readonly topic: string;
   readonly messageId: string;
@@ -31,6 +28,8 @@ export interface SendPayload extends MessageKeys {
   readonly givenId: string | undefined;
   /** For a batch whose messages differ in their keys, and so may belong in different queues. */
   readonly mixed?: readonly MessageKeys[] | undefined;
+  /** Whether the message has no field that keeps it out of an automatic batch. */
+  readonly isPlain?: boolean;
   /** Whether a reply is expected. If so, the producer must register with the broker first. */
   readonly isRequest?: boolean;
 }
@@ -38,7 +37,7 @@ export interface SendPayload extends MessageKeys {
 export function payloadOf(message: OutgoingMessage, options: EncodingOptions): SendPayload {
   const { body, messageId, properties } = encodeMessage(message, options);
   const { topic, flag = 0, messageId: givenId } = message;
-  const payload = {
+  return {
     topic,
     messageId,
     body,
@@ -49,8 +48,8 @@ export function payloadOf(message: OutgoingMessage, options: EncodingOptions): S
     givenId,
     group: groupOf(message),
     keys: keyTextOf(message),
+    isPlain: isPlain(message),
   };
-  return body.length < COMPRESS_BYTES_MIN ? payload : { ...payload, ...compress(body) };
 }
 
 /**
@@ -108,6 +107,12 @@ export function batchPayloadOf(
     givenId: first.messageId,
     ...keysOfBatch(first, messages),
   };
+}
+
+function isPlain(message: OutgoingMessage): boolean {
+  if (message.properties?.[PROPERTY.POP_CHECK_POINT] !== undefined) return false;
+  if (message.priority !== undefined || message.liteTopic !== undefined) return false;
+  return message.waitForStore !== false && !hasDelay(message);
 }
 
 function keysOfBatch(first: OutgoingMessage, all: readonly OutgoingMessage[]) {

@@ -45,6 +45,8 @@ export interface SendRetriesOptions {
   /** Maximum number of times that the message is sent. */
   readonly triesMax: number;
   readonly timeoutMs: number;
+  /** Replaces `timeoutMs` once the send waits for the group that may have its message. */
+  readonly patienceMs?: number;
 }
 
 export interface RetryContext {
@@ -58,14 +60,18 @@ export interface RetryContext {
 }
 
 export class SendRetries {
-  readonly #clock: Clock;
-  readonly #endMs: number;
+  readonly #clock: Pick<Clock, 'monotonicMs'>;
+  readonly #lastEndMs: number;
   readonly #errors: unknown[] = [];
   #left: number;
+  #endMs: number;
 
-  constructor(clock: Clock, { triesMax, timeoutMs }: SendRetriesOptions) {
+  constructor(clock: Pick<Clock, 'monotonicMs'>, options: SendRetriesOptions) {
+    const { triesMax, timeoutMs, patienceMs = timeoutMs } = options;
+    const nowMs = clock.monotonicMs();
     this.#clock = clock;
-    this.#endMs = clock.monotonicMs() + timeoutMs;
+    this.#endMs = nowMs + timeoutMs;
+    this.#lastEndMs = nowMs + patienceMs;
     this.#left = triesMax;
   }
 
@@ -78,10 +84,17 @@ export class SendRetries {
     return Math.max(1, this.#endMs - this.#clock.monotonicMs());
   }
 
+  /** The timeout of the next try. It leaves time for another try, if one could follow a timeout. */
+  tryMs(mayGoElsewhere: boolean, mayRepeat: boolean): number {
+    const needsTime = mayRepeat && !this.isLast && this.#endMs === this.#lastEndMs;
+    return mayGoElsewhere || needsTime ? this.leftMs / 2 : this.leftMs;
+  }
+
   /** Returns the pause before the next try. If no try is left, throws the error of the send. */
   pauseAfter(error: unknown, context: RetryContext): number {
     const { hasRoute, mayGoElsewhere } = context;
     this.#errors.push(error);
+    if (context.awaitsGroup === true) this.#endMs = this.#lastEndMs;
     const isUsedUp = !hasRoute || !isFree(error, context);
     if (isUsedUp) this.#left--;
     const longestMs = Math.min(this.#errors.length * PAUSE_STEP_MS, PAUSE_MS_MAX);

@@ -4,11 +4,10 @@
  * other brokers. If another broker is available, a try gets half of the remaining time. Brokers that
  * failed recently are avoided. If no broker is available, the message waits for one.
  *
- * Delivery is at least once: if an answer is lost, the message is sent again, so consumers may see it
- * twice. An idempotent producer asks brokers to store it only once. Only the broker group that may have
- * stored the message can recognize it, so after a try with an unknown fate, an idempotent message stays
- * with that group. Other producers mark a repeat on another group, which refuses it if the topic is
- * idempotent. A send that fails after such a try rejects with `UnconfirmedSend`.
+ * If an answer is lost, the message is sent again, marked as a repeat. Only the broker group that may
+ * have stored it can recognize it, so it stays with that group. A send that fails after such a try
+ * rejects with `UnconfirmedSend`. With `idempotent: false`, a repeat may go to another group, which
+ * refuses it if the topic is idempotent.
  *
  * A message with a key goes only to that key's queue. After a try with an unknown fate, it goes to the
  * same broker group, until that group says that the key has moved.
@@ -19,63 +18,43 @@ import {
   ANY_QUEUE_FIELD,
   AUTO_CREATE_TOPIC,
   brokerRequests,
-  Failure,
   FOLLOWER_FIELD,
   IN_DOUBT_FIELD,
   KEY_HASH_FIELD,
   keyHashOf,
-  MASTER_ID,
   NO_DEFAULT_TOPIC,
+  QUEUE_OFFSETS_FIELD,
+  REPEAT_FIELD,
   type ResponseHeader,
   type WireFields,
 } from '../../protocol/mod.ts';
-import { sleep } from '../../runtime/mod.ts';
+import { type Clock, NetworkError, sleep, startTimeout } from '../../runtime/mod.ts';
 import type { MessageQueue, SendResult } from '../messages/message.ts';
+import { type Doubt, mayBeStored, UnconfirmedSend } from '../messages/unconfirmed-send.ts';
 import { abortable } from '../session/abortable.ts';
-import {
-  findGroupWithoutMaster,
-  findMaster,
-  publishQueues,
-  type TopicRoute,
-} from '../session/route.ts';
+import { publishQueues, type TopicRoute } from '../session/route.ts';
 import type { Session } from '../session/session.ts';
 import { unlessRefused } from '../session/unless-refused.ts';
-import { BrokerFaults } from './broker-faults.ts';
+import { DEFAULT_TOPIC_QUEUES, Destinations, noQueue } from './destinations.ts';
 import { KeyQueues } from './key-queues.ts';
 import { KeyTurns } from './key-turns.ts';
-import { BrokerPin, LiteRoutes, QueueChoice } from './queue-choice.ts';
+import { BrokerPin, LiteRoutes } from './queue-choice.ts';
+import type { SendOptions, SendSettings } from './send-options.ts';
 import type { SendPayload } from './send-payload.ts';
 import { isIdempotentTopicRefusal, SendRetries } from './send-retries.ts';
-import { type Doubt, mayBeStored, UnconfirmedSend } from './unconfirmed-send.ts';
-
-/** Maximum number of queues for a topic that is created by its first message. */
-const DEFAULT_TOPIC_QUEUES = 4;
 
 const ANY_QUEUE = { [ANY_QUEUE_FIELD]: '1' };
 const IN_DOUBT = { [IN_DOUBT_FIELD]: 'true' };
+const REPEAT = { [REPEAT_FIELD]: '1' };
 const NO_BROKERS: ReadonlySet<string> = new Set();
 
 const { SEND_MESSAGE_V2, SEND_BATCH_MESSAGE } = brokerRequests;
 
-export interface SenderOptions {
-  /** The producer group. */
-  readonly group: string;
-  /** Timeout of a send, including all tries; 3000 if absent. */
-  readonly sendTimeoutMs?: number;
-  /** Maximum number of times that a message is sent to a broker; 3 if absent. */
-  readonly triesMax?: number;
-}
-
-export interface SendOptions {
-  /** Overrides `sendTimeoutMs`. For `request`, it includes the wait for the reply. */
-  readonly timeoutMs?: number | undefined;
-  /** Aborts the wait: the call rejects with the signal's reason. The message may still be stored. */
-  readonly signal?: AbortSignal | undefined;
-  /**
-   * Sends to this queue only. With this option, only an idempotent message is retried. A result of
-   * `queueFor` stands for its key, so the message follows that key to another queue.
-   */
-  readonly queue?: MessageQueue | undefined;
+export interface SenderParts {
+  /** The option `idempotent` of a producer. */
+  readonly isIdempotent: boolean | undefined;
+  /** The time on which deadlines are measured. */
+  readonly time: Pick<Clock, 'monotonicMs'>;
 }
 
 /** One try of a send. The fields that are not `readonly` are filled in as the try proceeds. */
@@ -87,6 +66,7 @@ interface Attempt {
   readonly pin: BrokerPin;
   /** The last earlier try that may have stored the message. */
   readonly doubt: Doubt | undefined;
+  readonly bornMs: number;
   route?: TopicRoute;
   /** Set if a key has picked the queue. */
   byKey?: { readonly key: string; readonly queue: MessageQueue };
@@ -98,31 +78,25 @@ interface Attempt {
 
 export class Sender {
   readonly timeoutMs: number;
-  readonly isIdempotent: boolean;
+  readonly isIdempotent: boolean | undefined;
+  readonly time: SenderParts['time'];
   readonly #session: Session;
-  readonly #choice: QueueChoice;
-  readonly #faults: BrokerFaults;
+  readonly #settings: SendSettings;
+  readonly #destinations: Destinations;
   readonly #keyQueues: KeyQueues;
   readonly #turns = new KeyTurns();
-  readonly #group: string;
-  readonly #triesMax: number;
-  readonly #queuesByRoute = new WeakMap<TopicRoute, readonly MessageQueue[]>();
+  /** By the queue of each `UnconfirmedSend`, with which the application may repeat the send. */
+  readonly #doubts = new WeakMap<MessageQueue, Doubt>();
   #running = 0;
 
-  constructor(session: Session, options: SenderOptions, isIdempotent: boolean) {
-    const { group, sendTimeoutMs = 3000, triesMax = 3 } = options;
-    const { clock, random } = session.runtime;
-    this.timeoutMs = sendTimeoutMs;
-    this.#session = session;
-    this.#group = group;
-    this.#triesMax = triesMax;
+  constructor(session: Session, settings: SendSettings, { isIdempotent, time }: SenderParts) {
+    this.timeoutMs = settings.timeoutMs;
     this.isIdempotent = isIdempotent;
-    this.#choice = new QueueChoice(random);
-    this.#keyQueues = new KeyQueues(session, new LiteRoutes(clock));
-    this.#faults = new BrokerFaults(clock, {
-      isWanted: (address) => session.isInUse(address),
-      answers: (address) => this.#answers(address),
-    });
+    this.time = time;
+    this.#session = session;
+    this.#settings = settings;
+    this.#destinations = new Destinations(session);
+    this.#keyQueues = new KeyQueues(session, new LiteRoutes(session.runtime.clock));
   }
 
   get running(): number {
@@ -130,12 +104,11 @@ export class Sender {
   }
 
   countQueues(topic: string): number {
-    const route = this.#session.routes.peek(topic);
-    return route === undefined ? 0 : this.#queuesOf(route).length;
+    return this.#destinations.countQueues(topic);
   }
 
   async queues(topic: string): Promise<MessageQueue[]> {
-    return publishQueues(await this.#route(topic));
+    return publishQueues(await this.#destinations.find(topic));
   }
 
   mayHaveKey(payload: SendPayload): boolean {
@@ -143,7 +116,7 @@ export class Sender {
   }
 
   async queueFor(topic: string, key: string): Promise<MessageQueue> {
-    const route = await this.#route(topic);
+    const route = await this.#destinations.find(topic);
     await this.#keyQueues.prepare(route);
     const queue = this.#keyQueues.findQueue(route, key);
     if (queue === undefined) throw noQueue(topic);
@@ -152,60 +125,85 @@ export class Sender {
   }
 
   async requireMasterOf(queue: MessageQueue): Promise<string> {
-    return this.#requireMaster(await this.#route(queue.topic), queue);
+    return this.#destinations.requireMaster(await this.#destinations.find(queue.topic), queue);
   }
 
   /** It names no key to the broker, because nobody would hear of a refusal. */
-  async sendOneway(payload: SendPayload, { queue, signal }: SendOptions): Promise<void> {
-    const route = await abortable(this.#route(payload.topic), signal);
+  async sendOneway(payload: SendPayload, options: SendOptions): Promise<void> {
+    const { queue, signal, timeoutMs = this.timeoutMs } = options;
+    const { remoting, runtime } = this.#session;
+    const route = await abortable(this.#destinations.find(payload.topic), signal);
     const mayHaveKey = queue === undefined && this.mayHaveKey(payload);
     if (mayHaveKey) await this.#keyQueues.prepare(route);
     const key = mayHaveKey ? this.#keyQueues.findKey(payload) : undefined;
     const byKey = key === undefined ? undefined : this.#keyQueues.findQueue(route, key);
-    const chosen = queue ?? byKey ?? this.#requireQueue(route, NO_BROKERS);
-    const address = this.#requireMaster(route, chosen);
-    const sending = this.#session.remoting.notify(address, {
-      code: SEND_MESSAGE_V2.code,
-      fields: SEND_MESSAGE_V2.request.encode(this.#header(payload, chosen)),
-      body: payload.body,
+    const chosen = queue ?? byKey ?? this.#destinations.requireQueue(route, NO_BROKERS);
+    const address = this.#destinations.requireMaster(route, chosen);
+    const connecting = this.#destinations.faults.trackOneway(address, remoting.connect(address));
+    const connection = await abortable(connecting, signal);
+    const header = this.#header(payload, chosen, runtime.clock.wallMs());
+    const fields = SEND_MESSAGE_V2.request.encode(header);
+    connection.notify({ code: SEND_MESSAGE_V2.code, fields, body: payload.body });
+    const { queueEnd } = connection;
+    if (queueEnd === undefined) return;
+    const late = Promise.withResolvers<never>();
+    const timer = startTimeout(runtime.clock, timeoutMs, () => {
+      const message = `Cannot send to ${address}: it has not read its input within ${timeoutMs} ms`;
+      late.reject(new NetworkError('TimedOut', message));
     });
-    await abortable(this.#faults.trackOneway(address, sending), signal);
+    try {
+      await abortable(Promise.race([queueEnd, late.promise]), signal);
+    } catch (cause) {
+      throw new UnconfirmedSend(payload.messageId, { cause, queue: chosen });
+    } finally {
+      timer.cancel();
+    }
   }
 
   async send(payload: SendPayload, options: SendOptions): Promise<SendResult> {
-    this.#running++;
-    try {
-      return await abortable(this.#sendWithRetries(payload, options), options.signal);
-    } finally {
-      this.#running--;
-    }
-  }
-
-  async #sendWithRetries(payload: SendPayload, options: SendOptions): Promise<SendResult> {
-    const { clock } = this.#session.runtime;
-    const { queue, signal, timeoutMs = this.timeoutMs } = options;
+    const { queue, signal } = options;
     const pin = this.#pinOf(payload, queue);
-    const triesMax = queue === undefined || pin.isIdempotent ? this.#triesMax : 1;
-    const retries = new SendRetries(clock, { triesMax, timeoutMs });
     const tried = new Set<string>();
-    let doubt: Doubt | undefined;
+    let doubt = payload.givenId === undefined ? undefined : queue && this.#doubts.get(queue);
+    const retries = this.#retriesOf(options, doubt);
+    this.#running++;
     try {
       for (;;) {
         signal?.throwIfAborted();
-        const attempt: Attempt = { payload, options, retries, tried, pin, doubt };
+        const bornMs = doubt?.bornMs ?? this.#session.runtime.clock.wallMs();
+        const attempt: Attempt = { payload, options, retries, tried, pin, doubt, bornMs };
         try {
-          return await this.#try(attempt);
+          return await abortable(this.#try(attempt), signal);
         } catch (error) {
           doubt = findDoubt(attempt, error) ?? doubt;
           this.#noteKeyFailure(attempt, error);
-          await this.#prepareRetry(attempt, error, doubt);
+          await abortable(this.#prepareRetry(attempt, error, doubt), signal);
         }
       }
     } catch (error) {
-      throw doubt === undefined ? error : new UnconfirmedSend(payload.messageId, doubt);
+      throw doubt === undefined ? error : this.#unconfirmed(payload, doubt);
     } finally {
+      this.#running--;
       pin.release();
     }
+  }
+
+  #retriesOf({ queue, timeoutMs }: SendOptions, doubt: Doubt | undefined): SendRetries {
+    const settings = this.#settings;
+    const isOrderSafe = queue === undefined || this.#keyQueues.origins.has(queue);
+    const mayRepeat = isOrderSafe || this.isIdempotent === true || doubt !== undefined;
+    return new SendRetries(this.time, {
+      triesMax: mayRepeat ? settings.triesMax : 1,
+      timeoutMs: timeoutMs ?? settings.timeoutMs,
+      patienceMs: timeoutMs ?? settings.patienceMs,
+    });
+  }
+
+  #unconfirmed({ messageId }: SendPayload, doubt: Doubt): UnconfirmedSend {
+    // The queue of a key is this send's own object. Others belong to a route.
+    const queue = this.#keyQueues.origins.has(doubt.queue) ? doubt.queue : { ...doubt.queue };
+    this.#doubts.set(queue, doubt);
+    return new UnconfirmedSend(messageId, { ...doubt, queue });
   }
 
   #pinOf(payload: SendPayload, queue: MessageQueue | undefined): BrokerPin {
@@ -227,11 +225,11 @@ export class Sender {
   async #prepareRetry(attempt: Attempt, error: unknown, doubt: Doubt | undefined): Promise<void> {
     const { byKey, payload, options, retries, pin, route } = attempt;
     const { routes, runtime } = this.#session;
-    if (isIdempotentTopicRefusal(error)) pin.isIdempotent = true;
+    if (isIdempotentTopicRefusal(error)) pin.staysInDoubt = true;
     if (doubt !== undefined) pin.noteDoubt(doubt.queue);
     const mayGoElsewhere = attempt.hasAnother === true && pin.brokerName === undefined;
     const hasRoute = route !== undefined;
-    const awaitsGroup = doubt !== undefined && pin.isIdempotent;
+    const awaitsGroup = doubt !== undefined && pin.staysInDoubt;
     const isMoving = byKey !== undefined && this.#keyQueues.isMoving(payload.topic, error);
     const pauseMs = retries.pauseAfter(error, { mayGoElsewhere, hasRoute, awaitsGroup, isMoving });
     // Refresh the route, as the broker may have moved. If the refresh fails, the old route is kept.
@@ -242,24 +240,26 @@ export class Sender {
   }
 
   close(): void {
-    this.#faults.close();
+    this.#destinations.faults.close();
   }
 
   async #try(attempt: Attempt): Promise<SendResult> {
     const { options, payload } = attempt;
-    const route = await this.#route(payload.topic);
+    const route = await this.#destinations.find(payload.topic);
     attempt.route = route;
+    options.signal?.throwIfAborted();
     if (!this.#mayBeByKey(payload, options)) return this.#tryAt(attempt, route, options.queue);
     const loading = this.#keyQueues.prepare(route);
     if (loading !== undefined) await loading;
     for (;;) {
+      // An aborted send has ended, and must not take a turn any more.
+      options.signal?.throwIfAborted();
       const queue = this.#chooseByKey(attempt, route);
       const { turn } = attempt.pin;
       if (queue === undefined || turn?.mayGoTo(queue.brokerName) !== false) {
         return this.#tryAt(attempt, route, queue ?? options.queue);
       }
       await turn.changed();
-      options.signal?.throwIfAborted();
     }
   }
 
@@ -269,20 +269,27 @@ export class Sender {
     route: TopicRoute,
     bound: MessageQueue | undefined,
   ): Promise<SendResult> {
-    const { payload, options, retries, tried, pin } = attempt;
+    const { doubt, options, retries, tried, pin } = attempt;
     pin.noteRoute(route);
-    const queue = bound ?? this.#requireQueue(route, tried, pin.brokerName);
+    const queue = bound ?? this.#chooseQueue(attempt, route);
     tried.add(queue.brokerName);
     const isBound = bound !== undefined || pin.brokerName !== undefined;
-    attempt.hasAnother = !isBound && !retries.isLast && this.#hasAnother(route, tried);
-    const address = this.#requireMaster(route, queue);
-    const mayGoOn = attempt.hasAnother || (pin.isIdempotent && !retries.isLast);
-    const timeoutMs = mayGoOn ? retries.leftMs / 2 : retries.leftMs;
+    attempt.hasAnother = !isBound && !retries.isLast && this.#destinations.hasAnother(route, tried);
+    const address = this.#destinations.requireMaster(route, queue);
+    if (doubt && pin.staysInDoubt) this.#destinations.requireAnswering(address, queue);
+    const timeoutMs = retries.tryMs(attempt.hasAnother, pin.staysInDoubt);
     const onSent = (): void => void (attempt.sentTo = queue);
     const fields = fieldsOf(attempt, queue);
     pin.turn?.noteSent(queue.brokerName);
     const { signal } = options;
-    return this.#sendTo(payload, queue, { address, timeoutMs, signal, onSent, fields });
+    return this.#sendTo(attempt, queue, { address, timeoutMs, signal, onSent, fields });
+  }
+
+  /** A repeat goes to the queue of its earlier try, which may have the first part of a batch. */
+  #chooseQueue({ doubt, pin, tried }: Attempt, route: TopicRoute): MessageQueue {
+    const isPinned = doubt !== undefined && doubt.queue.brokerName === pin.brokerName;
+    if (isPinned && this.#destinations.isOpen(route, doubt.queue)) return doubt.queue;
+    return this.#destinations.requireQueue(route, tried, pin.brokerName);
   }
 
   /** True for any message with keys, so that its producer learns if the topic becomes compacted. */
@@ -304,14 +311,14 @@ export class Sender {
   }
 
   async #sendTo(
-    payload: SendPayload,
+    { bornMs, payload }: Attempt,
     queue: MessageQueue,
     to: CallOptions & { readonly address: string; readonly fields: WireFields | undefined },
   ): Promise<SendResult> {
     const { address, ...more } = to;
     const row = payload.isBatch ? SEND_BATCH_MESSAGE : SEND_MESSAGE_V2;
     const request = {
-      header: this.#header(payload, queue),
+      header: this.#header(payload, queue, bornMs),
       body: payload.body,
       what: `send to "${payload.topic}"`,
       ...more,
@@ -320,20 +327,28 @@ export class Sender {
     const call = payload.isRequest
       ? session.ask(address, row, request)
       : session.remoting.request(address, row, request);
-    const { header } = await this.#faults.trackCall(address, call);
-    return resultOf(header, payload, queue);
+    const { command, header } = await this.#destinations.faults.trackCall(address, call);
+    const result = resultOf(header, payload, queue);
+    const offsets = command.fields[QUEUE_OFFSETS_FIELD];
+    return offsets === undefined
+      ? result
+      : { ...result, queueOffsets: offsets.split(',').map(Number) };
   }
 
-  #header({ topic, properties, sysFlag, flag, isBatch }: SendPayload, queue: MessageQueue) {
+  #header(
+    { topic, properties, sysFlag, flag, isBatch }: SendPayload,
+    queue: MessageQueue,
+    bornMs: number,
+  ) {
     return {
-      producerGroup: this.#group,
+      producerGroup: this.#settings.group,
       topic,
       // An old layout may name a broker group that has lost the topic.
       defaultTopic: this.#keyQueues.isKeyed(topic) ? NO_DEFAULT_TOPIC : AUTO_CREATE_TOPIC,
       defaultTopicQueueNums: DEFAULT_TOPIC_QUEUES,
       queueId: queue.queueId,
       sysFlag,
-      bornTimestamp: this.#session.runtime.clock.wallMs(),
+      bornTimestamp: bornMs,
       flag,
       properties,
       reconsumeTimes: 0,
@@ -342,100 +357,35 @@ export class Sender {
       bname: queue.brokerName,
     };
   }
-
-  /** Returns the topic's route. For a missing topic, predicts the route that the first send creates. */
-  async #route(topic: string): Promise<TopicRoute> {
-    const { routes } = this.#session;
-    const known = await routes.find(topic);
-    if (known !== undefined) return known;
-    const model = await this.#session.nameServers.findRoute(AUTO_CREATE_TOPIC);
-    if (model === undefined) {
-      throw new Failure('TopicNotFound', `Cannot send to "${topic}": no broker has the topic`);
-    }
-    const queues = model.queues.map((data) => {
-      const count = Math.min(DEFAULT_TOPIC_QUEUES, data.readQueues);
-      return { ...data, readQueues: count, writeQueues: count };
-    });
-    const route = { ...model, topic, queues, isPredicted: true };
-    routes.adopt(topic, route);
-    return route;
-  }
-
-  #queuesOf(route: TopicRoute): readonly MessageQueue[] {
-    const known = this.#queuesByRoute.get(route);
-    if (known !== undefined) return known;
-    const queues = publishQueues(route);
-    this.#queuesByRoute.set(route, queues);
-    return queues;
-  }
-
-  #requireQueue(route: TopicRoute, tried: ReadonlySet<string>, pin?: string): MessageQueue {
-    const all = this.#queuesOf(route);
-    const queues = pin === undefined ? all : all.filter(({ brokerName }) => brokerName === pin);
-    const chosen = this.#choice.choose(queues, tried, this.#faultyIn(route));
-    if (chosen !== undefined) return chosen;
-    const { topic } = route;
-    const group = pin ?? findGroupWithoutMaster(route);
-    throw group === undefined ? noQueue(topic) : noMaster(topic, group);
-  }
-
-  #hasAnother(route: TopicRoute, tried: ReadonlySet<string>): boolean {
-    const faulty = this.#faultyIn(route);
-    return this.#queuesOf(route).some(
-      ({ brokerName }) => !tried.has(brokerName) && !faulty.has(brokerName),
-    );
-  }
-
-  #faultyIn({ brokers }: TopicRoute): ReadonlySet<string> {
-    const names = new Set<string>();
-    for (const { brokerName, addresses } of brokers) {
-      const master = addresses.get(MASTER_ID);
-      if (master !== undefined && this.#faults.isFaulty(master)) names.add(brokerName);
-    }
-    return names;
-  }
-
-  #requireMaster(route: TopicRoute, { topic, brokerName }: MessageQueue): string {
-    const address = findMaster(route, brokerName);
-    if (address !== undefined) return address;
-    throw noMaster(topic, brokerName);
-  }
-
-  /** Probes a broker. If it is silent, refreshes the routes, because the master may have changed. */
-  async #answers(address: string): Promise<boolean> {
-    const isAlive = await this.#session.answers(address);
-    if (!isAlive) this.#session.routes.refreshAllWith(address);
-    return isAlive;
-  }
 }
 
 function fieldsOf(attempt: Attempt, queue: MessageQueue): WireFields | undefined {
-  const { byKey, doubt, options, payload, pin } = attempt;
+  const { doubt } = attempt;
+  const fields = choiceFieldsOf(attempt);
+  if (doubt === undefined) return fields;
+  if (doubt.queue.brokerName === queue.brokerName) return { ...fields, ...REPEAT };
+  // A key leaves a group only after that group has looked for the message.
+  return attempt.byKey === undefined ? { ...fields, ...IN_DOUBT } : fields;
+}
+
+/** Tells the broker who has picked the queue. */
+function choiceFieldsOf({ byKey, options, payload, pin }: Attempt): WireFields | undefined {
   if (byKey === undefined) {
     const hasGroups = payload.mixed?.some(({ group }) => group !== undefined) === true;
-    const choice = options.queue === undefined && !hasGroups ? ANY_QUEUE : undefined;
-    const isElsewhere = doubt !== undefined && doubt.queue.brokerName !== queue.brokerName;
-    return isElsewhere ? { ...choice, ...IN_DOUBT } : choice;
+    return options.queue === undefined && !hasGroups ? ANY_QUEUE : undefined;
   }
   const fields = { [KEY_HASH_FIELD]: String(keyHashOf(byKey.key)) };
   return pin.turn?.isFollower === true ? { ...fields, [FOLLOWER_FIELD]: 'true' } : fields;
 }
 
-function noQueue(topic: string): Failure {
-  return new Failure('TopicNotFound', `Cannot send to "${topic}": no queue takes messages now`);
-}
-
-function noMaster(topic: string, group: string): Failure {
-  const message = `Cannot send to "${topic}": broker group "${group}" has no master now`;
-  return new Failure('ServiceNotAvailable', message);
-}
-
-function findDoubt({ payload, sentTo: queue }: Attempt, cause: unknown): Doubt | undefined {
+function findDoubt({ bornMs, payload, sentTo: queue }: Attempt, cause: unknown): Doubt | undefined {
   if (queue === undefined || !mayBeStored(cause)) return undefined;
-  if (!isStoredUnsafely(cause) || !('msgId' in cause.answer.fields)) return { cause, queue };
+  if (!isStoredUnsafely(cause) || !('msgId' in cause.answer.fields)) {
+    return { bornMs, cause, queue };
+  }
   const header = SEND_MESSAGE_V2.response.decode(cause.answer.fields);
   const { status: _status, ...placement } = resultOf(header, payload, queue);
-  return { cause, queue, placement };
+  return { bornMs, cause, queue, placement };
 }
 
 function resultOf(

@@ -53,7 +53,7 @@ test.each(Object.entries(calls))('%s rejects at once and leaves no timer', async
   };
   const clock = new Proxy(plain.clock, {
     get: (target, name: 'after' | 'every') =>
-      name === 'every' ? every : target[name].bind(target),
+      name === 'every' ? every : (target[name] as typeof every | undefined)?.bind(target),
   });
   const stop = new AbortController();
   plain.clock.after(100, () => stop.abort(new Error('enough')));

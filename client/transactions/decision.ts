@@ -73,18 +73,18 @@ export async function sendDecision(
     transactionId: half.transactionId ?? messageId,
     bname: queue.brokerName,
   };
-  const endMs = clock.monotonicMs() + sender.timeoutMs;
+  const endMs = sender.time.monotonicMs() + sender.timeoutMs;
   for (;;) {
     try {
       const address = await sender.requireMasterOf(queue);
-      const timeoutMs = Math.max(1, endMs - clock.monotonicMs());
+      const timeoutMs = Math.max(1, endMs - sender.time.monotonicMs());
       const request = { header, timeoutMs, what: `end transaction ${messageId}` };
       await session.remoting.request(address, brokerRequests.END_TRANSACTION, request);
       return undefined;
     } catch (error) {
       if (!isCallError(error)) throw error;
       const mayPass = error instanceof NetworkError || retriable.has(error.code);
-      if (!mayPass || clock.monotonicMs() + PAUSE_MS >= endMs) return error;
+      if (!mayPass || sender.time.monotonicMs() + PAUSE_MS >= endMs) return error;
       void unlessRefused(session.routes.refresh(queue.topic));
       await sleep(clock, PAUSE_MS);
     }

@@ -17,7 +17,7 @@ test('a half message that one broker group may have goes to no other', () =>
     const sending = producer.send(message, () => expect.unreachable());
     await expect(sending).rejects.toMatchObject({ name: 'UnconfirmedSend' });
     expect(brokers.map((broker) => sendsTo(broker).length).toSorted((a, b) => a - b)).toEqual([
-      0, 3,
+      0, 1,
     ]);
   }));
 

@@ -4,14 +4,16 @@
  * The local transaction is passed as a function, so the producer can avoid calling the checker while
  * that function runs. If the transaction ends without a confirmed decision, the checker decides.
  *
- * Bound: the sends that the application has begun.
+ * Bound: a transaction takes the room of one send until it has ended.
  */
 import { Failure, requireGroupName, requireTopicName } from '../../protocol/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
-import type { MessageQueue, SendResult } from '../messages/message.ts';
+import type { MessageQueue, OutgoingMessage, SendResult } from '../messages/message.ts';
+import { UnconfirmedSend } from '../messages/unconfirmed-send.ts';
+import { SendLine } from '../producer/send-line.ts';
+import { type SenderOptions, type SendOptions, sendSettingsOf } from '../producer/send-options.ts';
 import type { SendPayload } from '../producer/send-payload.ts';
-import { Sender, type SenderOptions, type SendOptions } from '../producer/sender.ts';
-import { UnconfirmedSend } from '../producer/unconfirmed-send.ts';
+import type { Ticket } from '../producer/send-room.ts';
 import { type StartOptions, started } from '../session/abortable.ts';
 import { type ClientOptions, type StartArguments, withRuntime } from '../session/options.ts';
 import { Registration } from '../session/registration.ts';
@@ -50,19 +52,29 @@ export interface TransactionResult {
   readonly error: Error | undefined;
 }
 
+interface Call {
+  readonly message: OutgoingMessage;
+  /** Set when the call has room. */
+  messageId?: string;
+}
+
 /** Sends messages that consumers get only if a local transaction of the application commits. */
 export class TransactionProducer implements AsyncDisposable {
   readonly #options: TransactionProducerOptions;
   readonly #parts: DecisionParts;
   readonly #checks: Checks;
   readonly #registration: Registration;
-  /** The running transactions by message id. An entry exists for the whole `send` call. */
-  readonly #running = new Map<string, Promise<unknown>>();
+  readonly #line: SendLine;
+  readonly #startHalf: (ticket: Ticket<Call, SendResult>) => void;
+  readonly #calls = new Set<Promise<unknown>>();
+  /** The message ids of the running transactions, from before the half message leaves. */
+  readonly #running = new Set<string>();
   #closing: Promise<void> | undefined;
 
   private constructor(runtime: Runtime, options: TransactionProducerOptions) {
     requireOptions(options);
     const { group, topics } = options;
+    const settings = sendSettingsOf(options);
     const membership = { producerDataSet: [{ groupName: group }], consumerDataSet: [] };
     this.#options = options;
     this.#checks = new Checks(runtime, options, (messageId) => this.#running.has(messageId));
@@ -71,7 +83,13 @@ export class TransactionProducer implements AsyncDisposable {
       onRequest: (command, connection) => this.#checks.onRequest(command, connection),
     });
     // Retries stay on one broker group. A copy on a second group would be committed as a duplicate.
-    this.#parts = { session, group, sender: new Sender(session, options, true) };
+    this.#line = new SendLine(session, settings, true);
+    const { sender } = this.#line;
+    this.#parts = { session, group, sender };
+    this.#startHalf = this.#line.starterOf<Call, SendResult>({
+      encode: (call) => this.#encode(call),
+      leave: (payload, ticket) => ticket.follow(sender.send(payload, ticket.options)),
+    });
     this.#registration = new Registration(session, topics);
   }
 
@@ -120,17 +138,28 @@ export class TransactionProducer implements AsyncDisposable {
         'Cannot begin a transaction: the second argument must be a function that returns "commit" or "rollback"',
       );
     }
-    const { session } = this.#parts;
-    return session.sendTraced([message], async (stamp) => {
-      const payload = halfPayloadOf(stamp(message), this.#options, session.uniqueKeys);
-      const running = this.#run(payload, local, options);
-      this.#running.set(payload.messageId, running);
-      try {
-        return await running;
-      } finally {
-        this.#running.delete(payload.messageId);
-      }
-    });
+    const running = this.#parts.session.sendTraced([message], (stamp) =>
+      this.#run(this.#line.keep(stamp(message)), local, options),
+    );
+    this.#calls.add(running);
+    try {
+      return await running;
+    } finally {
+      this.#calls.delete(running);
+    }
+  }
+
+  /**
+   * Resolves when a send would start at once. A transaction takes room until it has ended. Rejects if
+   * the producer is closed.
+   */
+  waitForRoom(): Promise<void> {
+    return this.#line.room.whenFree();
+  }
+
+  /** Resolves when all sends that were called before have ended. A local transaction must not await it. */
+  async flush(): Promise<void> {
+    await Promise.allSettled(this.#calls);
   }
 
   /**
@@ -147,11 +176,27 @@ export class TransactionProducer implements AsyncDisposable {
   }
 
   async #run(
-    payload: SendPayload,
+    message: OutgoingMessage,
     local: LocalTransaction,
     options: SendOptions,
   ): Promise<TransactionResult> {
-    const half = await this.#storeHalf(payload, options);
+    const call: Call = { message };
+    try {
+      const half = await this.#storeHalf(call, options);
+      return await this.#line.room.occupy(() => this.#decide(half, local));
+    } finally {
+      if (call.messageId !== undefined) this.#running.delete(call.messageId);
+    }
+  }
+
+  #encode(call: Call): SendPayload {
+    const payload = halfPayloadOf(call.message, this.#options, this.#parts.session.uniqueKeys);
+    call.messageId = payload.messageId;
+    this.#running.add(payload.messageId);
+    return payload;
+  }
+
+  async #decide(half: SendResult, local: LocalTransaction): Promise<TransactionResult> {
     const { messageId, queue } = half;
     const decision = requireDecision(await local({ messageId }));
     const result = { messageId, queue, decision };
@@ -165,9 +210,9 @@ export class TransactionProducer implements AsyncDisposable {
   }
 
   /** No local work follows an unconfirmed half message, so it is rolled back if its place is known. */
-  async #storeHalf(payload: SendPayload, options: SendOptions): Promise<SendResult> {
+  async #storeHalf(call: Call, options: SendOptions): Promise<SendResult> {
     try {
-      return await this.#parts.sender.send(payload, options);
+      return await this.#line.room.enter(call, options, this.#startHalf);
     } catch (error) {
       const half = error instanceof UnconfirmedSend ? error.placement : undefined;
       if (half !== undefined) await sendDecision(this.#parts, half, 'rollback');
@@ -176,11 +221,11 @@ export class TransactionProducer implements AsyncDisposable {
   }
 
   async #close(): Promise<void> {
-    const { session, sender, group } = this.#parts;
-    await Promise.allSettled(this.#running.values());
+    const { session, group } = this.#parts;
+    await Promise.all([this.#line.room.close(), this.flush()]);
     this.#registration.close();
     this.#checks.close();
-    sender.close();
+    this.#line.stop();
     await session.leave({ producerGroup: group });
     await session.close();
   }

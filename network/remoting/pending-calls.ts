@@ -5,7 +5,14 @@
  * timed out, aborted, or failed with its connection.
  */
 import type { Command } from '../../protocol/mod.ts';
-import { type Clock, NetworkError, offAbort, onAbort, type Timer } from '../../runtime/mod.ts';
+import {
+  type Clock,
+  NetworkError,
+  offAbort,
+  onAbort,
+  startTimeout,
+  type Timer,
+} from '../../runtime/mod.ts';
 
 const CALLS_MAX = 16_384;
 
@@ -54,7 +61,7 @@ export class PendingCalls {
     }
     return new Promise((resolve, reject) => {
       const abort = (): void => this.#fail(opaque, signal?.reason as Error);
-      const timer: Timer = this.#clock.after(timeoutMs, () => {
+      const timer: Timer = startTimeout(this.#clock, timeoutMs, () => {
         const message = `Cannot call ${what}: no answer within ${Math.round(timeoutMs)} ms`;
         this.#fail(opaque, new NetworkError('TimedOut', message));
         onTimeout?.();

@@ -21,6 +21,7 @@ import {
   NetworkError,
   parseAddress,
   type Runtime,
+  startTimeout,
 } from '../../runtime/mod.ts';
 import { CHANNEL_LIMITS, type ChannelLimits } from './channel.ts';
 import { ClientConnection, type ClientConnectionOwner } from './client-connection.ts';
@@ -33,6 +34,7 @@ import type { ClientTls } from './tls-client.ts';
 import { Turn } from './turn.ts';
 
 const SWEEPS = 8;
+const ANSWER_MS_MIN = 1000;
 
 export interface RemotingClientOptions {
   readonly connectTimeoutMs?: number;
@@ -132,7 +134,11 @@ export class RemotingClient implements AsyncDisposable {
       address,
       Math.min(timeoutMs, this.#options.connectTimeoutMs),
     );
-    const leftMs = timeoutMs - (this.#runtime.clock.monotonicMs() - startMs);
+    // This process may have stalled while it connected. The server still gets time to answer.
+    const leftMs = Math.max(
+      timeoutMs - (this.#runtime.clock.monotonicMs() - startMs),
+      Math.min(timeoutMs / 4, ANSWER_MS_MIN),
+    );
     onSent?.();
     silenceWatch?.add(connection);
     const answer = connection.call(request, Math.max(1, leftMs), signal);
@@ -278,7 +284,7 @@ export class RemotingClient implements AsyncDisposable {
     timeoutMs: number,
   ): Promise<ClientConnection> {
     const late = Promise.withResolvers<never>();
-    const timer = this.#runtime.clock.after(timeoutMs, () => {
+    const timer = startTimeout(this.#runtime.clock, timeoutMs, () => {
       const message = `Cannot connect to ${key}: no answer within ${Math.round(timeoutMs)} ms`;
       late.reject(new NetworkError('TimedOut', message));
     });

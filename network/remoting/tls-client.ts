@@ -11,6 +11,7 @@ import {
   formatAddress,
   NetworkError,
   type Runtime,
+  startTimeout,
   tlsModule,
 } from '../../runtime/mod.ts';
 import type { SliceAllowance } from './limits/tls-writes.ts';
@@ -119,9 +120,13 @@ export async function dialTls(
     socket.destroy();
   };
   const limitMs = Math.max(timeoutMs, handshakeMs);
-  const timer = clock.after(Math.max(1, limitMs - (clock.monotonicMs() - startMs)), () => {
-    fail('TimedOut', `no handshake within ${limitMs} ms`);
-  });
+  const timer = startTimeout(
+    clock,
+    Math.max(limitMs / 4, limitMs - (clock.monotonicMs() - startMs)),
+    () => {
+      fail('TimedOut', `no handshake within ${limitMs} ms`);
+    },
+  );
   socket.on('error', (error) => {
     const [code, reason] = isReset(error)
       ? (['Reset', 'the server ended the connection, perhaps it has no TLS'] as const)

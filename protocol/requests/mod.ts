@@ -41,6 +41,8 @@ export {
   type LogState,
   logStates,
   NO_DEFAULT_TOPIC,
+  QUEUE_OFFSETS_FIELD,
+  REPEAT_FIELD,
   RESET_REMARK,
   UNKNOWN_EPOCHS,
 } from './shared-fields.ts';

@@ -143,6 +143,14 @@ export const EXACT_NAME = { [EXACT_NAME_FIELD]: 'true' } as const;
 export const IN_DOUBT_FIELD = 'D';
 export const IDEMPOTENT_TOPIC_FIELD = 'isIdempotentTopic';
 
+/**
+ * In a send: an earlier try with the same `bornTimestamp` may have reached this broker group. The broker
+ * stores only what it lacks.
+ */
+export const REPEAT_FIELD = 'R';
+/** In the answer to a batch that was stored in parts: each message's queue offset, with commas between. */
+export const QUEUE_OFFSETS_FIELD = 'queueOffsets';
+
 /** The remark of a commit that the broker has ignored, because the group has not learned of a reset. */
 export const RESET_REMARK = 'Offset has been previously reset';
 

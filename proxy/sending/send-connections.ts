@@ -21,9 +21,8 @@ import { type Clock, NetworkError, type Timer } from '../../runtime/mod.ts';
 import type { CallContext } from '../api/calls.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Masters } from '../cluster/masters.ts';
-import type { Queue } from '../cluster/topic.ts';
 import type { OutgoingMessage } from './outgoing-message.ts';
-import { writeSend } from './send-frame.ts';
+import { type SendTarget, writeSend } from './send-frame.ts';
 
 export interface Stored {
   readonly queueOffset: number;
@@ -91,7 +90,7 @@ export class SendConnections {
   send(
     connection: ClientConnection,
     message: OutgoingMessage,
-    queue: Queue,
+    queue: SendTarget,
     clientFields: CallContext['clientFields'],
   ): Promise<Stored> {
     const opaque = this.#freeIds.pop() ?? this.#waiting.length;

@@ -13,6 +13,7 @@ import {
   Piece,
   putDecimal,
   putText,
+  REPEAT_FIELD,
   SIGNATURE,
   signatureOf,
   VERSION,
@@ -21,6 +22,11 @@ import {
 import type { CallContext } from '../api/calls.ts';
 import type { Queue } from '../cluster/topic.ts';
 import type { OutgoingMessage } from './outgoing-message.ts';
+
+export interface SendTarget extends Queue {
+  /** Whether an earlier try may have stored the message in this queue. */
+  readonly isRepeat?: boolean;
+}
 
 /** Positions in the frame. */
 const HEADER_AT = 8;
@@ -38,6 +44,7 @@ const COPIED_BYTES_MAX = 65_536;
 
 const KEY = { topic: 0x62, queueId: 0x65, sysFlag: 0x66, bornTimestamp: 0x67, properties: 0x69 };
 const KEY_HASH = KEY_HASH_FIELD.charCodeAt(0);
+const REPEAT = REPEAT_FIELD.charCodeAt(0);
 
 const FIXED_FIELDS = { a: 'PROXY', c: NO_DEFAULT_TOPIC, d: '1', h: '0' };
 const START = new Piece(
@@ -58,7 +65,7 @@ const views = new ViewCache();
 export function writeSend(
   outbox: Pick<ClientConnection, 'reserve' | 'output' | 'outputEnd' | 'lend' | 'credentials'>,
   { topic, sysFlag, bornMs, properties, body }: OutgoingMessage,
-  { keyHash, queueId }: Queue,
+  { isRepeat, keyHash, queueId }: SendTarget,
   opaque: number,
   clientFields: CallContext['clientFields'],
 ): void {
@@ -79,6 +86,7 @@ export function writeSend(
   at = putNumber(view, at, KEY.sysFlag, sysFlag);
   at = putNumber(view, at, KEY.bornTimestamp, bornMs);
   if (keyHash !== undefined) at = putNumber(view, at, KEY_HASH, keyHash);
+  if (isRepeat === true) at = putNumber(view, at, REPEAT, 1);
   at = endField(view, at, KEY.properties, putText(output, at + FIELD_PREFIX_BYTES, properties));
   if (credentials !== undefined) {
     const { accessKey, secretKey } = credentials;
@@ -87,6 +95,7 @@ export function writeSend(
       ...FIXED_FIELDS,
       ...numbers,
       ...(keyHash !== undefined && { [KEY_HASH_FIELD]: `${keyHash}` }),
+      ...(isRepeat === true && { [REPEAT_FIELD]: '1' }),
       ...clientFields,
       b: topic,
       i: properties,

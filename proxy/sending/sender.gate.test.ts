@@ -14,12 +14,14 @@ import type { Host } from '../../test/simulation/host.ts';
 const ids = Array.from({ length: 32 }, (_, index) => `payment-${index}!`);
 const SLOW_DISK = { syncUsMin: 600_000, syncUsMax: 600_000 };
 
+function logOf(host: Host): Buffer {
+  const files = host.filesIn('/').filter((path) => path.includes('/commitlog/'));
+  return Buffer.concat(files.map((path) => host.readFile(path)));
+}
+
 /** The ids of the messages that are in the logs of several brokers. */
 function storedTwice(brokers: readonly Host[]): string[] {
-  const logs = brokers.map((host) => {
-    const files = host.filesIn('/').filter((path) => path.includes('/commitlog/'));
-    return Buffer.concat(files.map((path) => host.readFile(path)));
-  });
+  const logs = brokers.map(logOf);
   return ids.filter((id) => logs.every((log) => log.includes(id)));
 }
 
@@ -55,6 +57,28 @@ test.each(['topic', 'message'])(
         dying.restart();
         await cluster.sleep(2000);
         expect(await sendAll(client, { userProperties })).toEqual(new Set(['OK']));
+      },
+    ),
+);
+
+test.each(['stays away', 'comes back'])(
+  'the proxy stores an ordinary message once, if the broker that died with it %s',
+  (end) =>
+    withProxiedCluster(
+      { brokers: 2, brokerSettings: ['flushDiskType=SYNC_FLUSH'] },
+      async (cluster, client) => {
+        const dying = cluster.brokers[1] as Host;
+        Object.assign(dying.diskFaults, SLOW_DISK);
+        const sending = sendAll(client);
+        await cluster.sleep(200);
+        dying.kill();
+        Object.assign(dying.diskFaults, { syncUsMin: 100, syncUsMax: 100 });
+        if (end === 'comes back') dying.restart();
+        const failures = end === 'comes back' ? [] : ['INTERNAL_SERVER_ERROR'];
+        expect(await sending).toEqual(new Set(['OK', ...failures]));
+        const logs = Buffer.concat(cluster.brokers.map(logOf)).toString('latin1');
+        // Each id is in its record twice: as the key and as the body.
+        expect(new Set(ids.map((id) => logs.split(id).length - 1))).toEqual(new Set([2]));
       },
     ),
 );

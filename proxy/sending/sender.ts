@@ -1,8 +1,8 @@
 /**
  * Chooses the queue for a message and sends it. If the broker is unavailable, the message goes to
  * another broker. A message with a message group (FIFO) waits for the new master of its broker group.
- * So does one with a key in a compacted topic, and an idempotent message, once that group may have
- * stored it. If a key has moved, the broker refuses, and the message follows the topic's new layout.
+ * So does one with a key in a compacted topic, and any message once that group may have stored it: only
+ * that group can recognize the repeat. If a key has moved, the broker refuses, and the message follows the topic's new layout.
  */
 
 import {
@@ -34,6 +34,7 @@ import type { Queue, Topic } from '../cluster/topic.ts';
 import { Doubts } from './doubts.ts';
 import type { OutgoingMessage } from './outgoing-message.ts';
 import { SendConnections, type Stored } from './send-connections.ts';
+import type { SendTarget } from './send-frame.ts';
 
 export interface SendResult {
   readonly status: Status;
@@ -89,30 +90,30 @@ export class Sender {
     const connections = this.#connectionsFor(message).of(caller.clientFields);
     /** The error of the last try that may have stored the message. */
     let doubt: unknown;
+    /** The queue of that try, until its group says that it lacks the message. */
+    let repeatAt: SendTarget | undefined;
     for (let failedMs: number | undefined; ;) {
       let queue: Queue | undefined;
       let sentTo: Queue | undefined;
       try {
-        queue = this.#choose(
-          failedMs === undefined ? known : await topics.fresh(known.name),
-          message,
-        );
+        queue =
+          repeatAt ??
+          this.#choose(failedMs === undefined ? known : await topics.fresh(known.name), message);
         const connection =
           this.#findConnection(connections, queue) ??
           (await connections.connect(await masters.requireAddress(queue.brokerName)));
-        // Drop the message if the client gave up. Otherwise it could be stored after later messages.
-        if (!caller.call.isOpen) throw new StatusError('PROXY_TIMEOUT', 'The client gave up');
+        requireOpen(caller);
         sentTo = queue;
         const stored = await connections.send(connection, message, queue, caller.clientFields);
         return resultOf(message, queue, stored);
       } catch (error) {
         this.#noteFailure(queue, error);
         if (this.#noteDoubt(known, message, sentTo, error)) doubt = error;
-        const mayRetry =
-          (await this.#mayHaveMoved(known, message, queue, error)) ||
-          (isStaleRoute(queue, error)
-            ? failedMs === undefined
-            : isRetryable(message, error, doubt));
+        repeatAt = findRepeatTarget(sentTo, error, repeatAt);
+        const mayPass = isStaleRoute(queue, error)
+          ? failedMs === undefined
+          : isRetryable(message, error, doubt);
+        const mayRetry = (await this.#mayHaveMoved(known, message, queue, error)) || mayPass;
         failedMs ??= this.#clock.monotonicMs();
         if (mayRetry && (await masters.pause(failedMs, caller))) continue;
         return failureOf(message, error, doubt);
@@ -145,8 +146,7 @@ export class Sender {
 
   /** Returns whether the try may have stored the message. `sentTo` is undefined if it never left. */
   #noteDoubt(topic: Topic, message: OutgoingMessage, sentTo: Queue | undefined, error: unknown) {
-    if (sentTo === undefined) return false;
-    if (error instanceof RemoteRefusal && error.fate === 'notStored') return false;
+    if (sentTo === undefined || isNotStored(error)) return false;
     if (isIdempotent(topic, message)) this.#doubts.note(message, sentTo, this.#clock.monotonicMs());
     return true;
   }
@@ -206,6 +206,26 @@ export class Sender {
 
 function isIdempotent(topic: Topic, { properties }: OutgoingMessage): boolean {
   return topic.isIdempotent || properties.includes(ASKS_FOR_IDEMPOTENCE);
+}
+
+/** Drops the message if the client gave up. Otherwise it could be stored after later messages. */
+function requireOpen({ call }: CallContext): void {
+  if (!call.isOpen) throw new StatusError('PROXY_TIMEOUT', 'The client gave up');
+}
+
+function isNotStored(error: unknown): boolean {
+  return error instanceof RemoteRefusal && error.fate === 'notStored';
+}
+
+/** Where the next try must go, after this one has failed. */
+function findRepeatTarget(
+  sentTo: Queue | undefined,
+  error: unknown,
+  earlier: SendTarget | undefined,
+) {
+  // A broker refuses a key only after it has looked for the message.
+  if (isKeyRefusal(error)) return undefined;
+  return sentTo === undefined || isNotStored(error) ? earlier : { ...sentTo, isRepeat: true };
 }
 
 function isStaleRoute(queue: Queue | undefined, error: unknown): boolean {

@@ -13,6 +13,7 @@ export function nodeClock(): Clock {
     after: (delayMs, run) => new Timeout(delayMs, run),
     every: (periodMs, run) => new Interval(periodMs, run),
     endOfTurn: (run) => endOfTurn.add(run),
+    afterInput: (run) => endOfTurn.add(run),
     block: (durationMs) => void Atomics.wait(neverNotified, 0, 0, durationMs),
   };
 }

@@ -22,8 +22,10 @@ import {
   type ReleasedSocket,
 } from '../network.ts';
 import { StreamConnection } from '../stream-connection.ts';
+import { startTimeout } from '../timeout.ts';
 import { AcceptTurns, type TurnClock } from './accept-turns.ts';
 import { borrowedInput, readBorrowed } from './borrowed-input.ts';
+import { nodeClock } from './clock.ts';
 import { HostLookups } from './host-lookups.ts';
 import { findProxyAgent } from './https-proxy.ts';
 
@@ -32,6 +34,7 @@ const BACKLOG = 1024;
 
 const WARNING_MS = 10_000;
 
+const DIAL_CLOCK = nodeClock();
 const TURN_CLOCK: TurnClock = { now: () => performance.now(), endOfTurn: setImmediate };
 
 /** All runtimes of a thread share this object, because they share Node's lookup threads. */
@@ -146,16 +149,16 @@ function dial(
     } as SocketConstructorOpts);
     let connection: StreamConnection | undefined;
     const fail = (error: Error): void => {
-      clearTimeout(timer);
+      timer.cancel();
       socket.destroy();
       reject(error instanceof NetworkError ? error : networkError(action, error));
     };
-    const timer = setTimeout(() => {
+    const timer = startTimeout(DIAL_CLOCK, timeoutMs, () => {
       fail(new NetworkError('TimedOut', `Cannot ${action}: no answer within ${timeoutMs} ms`));
-    }, timeoutMs);
+    });
     socket.on('error', fail);
     socket.connect({ host: address.host, port: address.port, lookup: lookUpToDial }, () => {
-      clearTimeout(timer);
+      timer.cancel();
       socket.off('error', fail);
       connection = new SocketConnection(socket, turns);
       resolve(connection);

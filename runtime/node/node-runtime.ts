@@ -7,6 +7,7 @@ import type { Log } from '../log.ts';
 import type { Random } from '../random.ts';
 import type { Runtime } from '../runtime.ts';
 import { nodeClock } from './clock.ts';
+import { compressInPool } from './compression.ts';
 import { decompressInPool } from './decompression.ts';
 import { nodeDisk } from './disk.ts';
 import { jsonLog, LineWriter, TerminalLog } from './log.ts';
@@ -31,6 +32,7 @@ export function nodeRuntimeWith(log: Log): Runtime {
     random: nodeRandom,
     network: nodeNetwork(log),
     disk: nodeDisk,
+    compress: compressInPool,
     log,
     internalErrors: new InternalErrors(log),
   };

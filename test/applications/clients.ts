@@ -16,7 +16,7 @@ export type TopicType = 'NORMAL' | 'FIFO' | 'DELAY' | 'TRANSACTION';
 export interface ProducerKind {
   readonly types: readonly TopicType[];
   /** In which topics a send is stored once. Java's client may repeat it on another broker group. */
-  readonly isOnceIn: 'all' | 'idempotent' | 'none';
+  readonly isOnceIn: 'all' | 'none';
   readonly start: (access: Access, topic: string) => ProducingClient | Promise<ProducingClient>;
 }
 
@@ -43,8 +43,8 @@ export const producerKinds = {
     start: (access) => startNodeProducer(access, { choosesQueues: true }),
   },
   'node-transactions': { types: ['TRANSACTION'], isOnceIn: 'all', start: startTransactionProducer },
-  grpc: { types: ORDINARY, isOnceIn: 'idempotent', start: startGrpcProducer },
-  http: { types: ORDINARY, isOnceIn: 'idempotent', start: startHttpProducer },
+  grpc: { types: ORDINARY, isOnceIn: 'all', start: startGrpcProducer },
+  http: { types: ORDINARY, isOnceIn: 'all', start: startHttpProducer },
   java: { types: ['NORMAL', 'DELAY'], isOnceIn: 'none', start: (it) => new JavaProducer(it) },
 } as const satisfies Record<string, ProducerKind>;
 

@@ -4,6 +4,7 @@
  */
 import { assert, InternalErrors, type Runtime } from '../../runtime/mod.ts';
 import { SimulatedClock, type WallClock } from './core/clock.ts';
+import { simulatedCompression } from './core/compression.ts';
 import { simulatedDecompression } from './core/decompression.ts';
 import { type History, historyLog } from './core/history.ts';
 import type { Prng } from './core/prng.ts';
@@ -251,6 +252,7 @@ export class Host {
       decompress: simulatedDecompression(clock),
       network: new SimulatedNetwork(network, { machine, process }),
       disk: new SimulatedDisk(this.#disk, process, (path) => mounted.get(path)?.(this)),
+      compress: simulatedCompression(clock),
       log,
       internalErrors: new InternalErrors({
         error: (sentence, facts) => {

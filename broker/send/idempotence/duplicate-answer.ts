@@ -8,6 +8,7 @@ import {
   PROPERTY,
   type Properties,
   parseProperties,
+  QUEUE_OFFSETS_FIELD,
 } from '../../../protocol/mod.ts';
 import type { Intake } from '../../storing/intake.ts';
 import type { SendAnswer } from '../../storing/send-answer.ts';
@@ -55,8 +56,23 @@ export function answerDuplicate(
         keyBytes: keys.length,
         recallHandle: '',
       });
+  const parts = isBatch && fieldsOfParts(topic, stored, []);
   const waits = (properties.get(PROPERTY.WAIT) ?? 'true').toLowerCase() === 'true';
-  intake.acknowledgeAgain(connection, command, { fields: { ...fields, ...more }, waits });
+  intake.acknowledgeAgain(connection, command, { fields: { ...fields, ...parts, ...more }, waits });
+}
+
+/** The fields of the answer to a batch whose first messages (`earlier`) another try has stored. */
+export function fieldsOfParts(
+  topic: Topic,
+  earlier: readonly DecodedRecord[],
+  laterOffsets: readonly number[],
+): Record<string, string> {
+  const offsets = earlier.map((it) => reportedPlace(topic, it).queueOffset).concat(laterOffsets);
+  const [first = 0] = offsets;
+  if (offsets.every((offset, index) => offset === first + index)) {
+    return { queueOffset: `${first}` };
+  }
+  return { queueOffset: `${first}`, [QUEUE_OFFSETS_FIELD]: offsets.join(',') };
 }
 
 /**

@@ -5,6 +5,9 @@
  * unique key, which clients keep when they repeat a send. So a crash loses nothing, and a new
  * master knows what its predecessor stored. Messages with the same key are compared, and only an
  * equal one is a duplicate. In case of doubt, the message is stored.
+ *
+ * A broker looks for every message of an idempotent topic or sender. For other messages it looks only
+ * if the sender marks a try as a repeat, and accepts only a try of the same send.
  */
 import {
   type DecodedRecord,
@@ -16,6 +19,7 @@ import {
   PROPERTY,
   type Properties,
   parseProperties,
+  REPEAT_FIELD,
   type WireFields,
 } from '../../../protocol/mod.ts';
 import type { Clock } from '../../../runtime/mod.ts';
@@ -31,6 +35,7 @@ import { findMessage } from '../../storing/store-message.ts';
 import { ORPHAN_BASE } from '../../storing/waiting.ts';
 import type { DeletedTopics } from '../../tables/topics/deleted-topics.ts';
 import type { Topic } from '../../tables/topics/topic.ts';
+import { EarlyRepeats } from './early-repeats.ts';
 
 export interface DuplicatesParts {
   readonly clock: Pick<Clock, 'wallMs'>;
@@ -50,10 +55,16 @@ export interface Sending {
   /** Differs from `topic` if the message has to wait in another topic first. */
   readonly storedIn: Topic;
   readonly messages: readonly SentMessage[];
+  readonly request: {
+    readonly command: { readonly fields: WireFields };
+    readonly header: { readonly bornTimestamp: DecodedRecord['bornTimestamp'] | bigint };
+  };
 }
 
 /** Maximum number of stored messages with the same key to compare, in addition to the batch itself. */
 const OTHERS_MAX = 16;
+/** Each try can add one part to a batch. */
+const PARTS_MAX = 8;
 /** The index knows times in whole seconds. */
 const INDEX_STEP_MS = 1000;
 /** The properties that must be equal. Others, such as a trace, may differ between attempts. */
@@ -61,21 +72,65 @@ const content = [PROPERTY.UNIQUE_KEY, PROPERTY.TAGS, PROPERTY.KEYS];
 
 export class Duplicates {
   readonly #parts: DuplicatesParts;
+  readonly #early = new EarlyRepeats();
 
   constructor(parts: DuplicatesParts) {
     this.#parts = parts;
   }
 
+  /** Whether a first try may arrive after its repeat. */
+  get awaitsFirstTries(): boolean {
+    return !this.#early.isEmpty;
+  }
+
+  /** A cheap test. If it is false, `find` finds nothing. */
+  mayFind(topic: Topic, properties: string, fields: WireFields): boolean {
+    if (topic.isIdempotent || properties.includes(PROPERTY.IDEMPOTENT)) return true;
+    return fields[REPEAT_FIELD] !== undefined || this.awaitsFirstTries;
+  }
+
   /**
-   * If this send repeats an earlier one, returns the messages that the earlier send has stored. Returns
-   * undefined if the send is new, or if neither the topic nor the sender asks for idempotence.
+   * Returns the messages of this send that are stored already: all or none. Only of a batch that a crash
+   * or an election has cut, it returns the first ones.
    */
-  find(sending: Sending): readonly DecodedRecord[] | undefined {
-    const { store } = this.#parts;
-    const [first] = sending.messages;
-    const key = first?.properties.get(PROPERTY.UNIQUE_KEY);
+  find(sending: Sending): readonly DecodedRecord[] {
+    const { messages, storedIn, topic } = sending;
+    const key = messages[0]?.properties.get(PROPERTY.UNIQUE_KEY);
     // A slave must not acknowledge a message that its master may not have.
-    if (key === undefined || !isWanted(sending) || !store.isWritable) return undefined;
+    if (key === undefined || !this.#parts.store.isWritable) return [];
+    // One commit or rollback ends all copies of a half message.
+    if (isDerivedTopic(topic.name) || storedIn.name === HALF_TOPIC) return [];
+    const equal = isIdempotent(sending) ? this.#findEqual(sending, key) : undefined;
+    return equal ?? this.#findOtherTry(sending, key);
+  }
+
+  /** Whether `stored`, which was just appended, may be a first try that its repeat has overtaken. */
+  mayBeOvertaken({ stored: topic }: Topic, stored: Appended): boolean {
+    if (this.#early.isEmpty) return false;
+    const { uniqueKey, uniqueKeyStart, uniqueKeyEnd } = stored;
+    const hash = this.#parts.store.keys.hashOf(topic, uniqueKey, uniqueKeyStart, uniqueKeyEnd);
+    return this.#early.has(hash, stored.storeTimestamp);
+  }
+
+  /** Like `mayBeOvertaken`, before the append. */
+  isKeyOvertaken(topic: Topic, key: string): boolean {
+    return this.#early.has(this.#hashOf(topic, key), this.#parts.clock.wallMs());
+  }
+
+  /**
+   * Whether an older message may have the same key as `stored`, which was just appended. The test is
+   * fast and reads no log. In the rare case of true, the caller must undo the append and call `find`.
+   */
+  mayHave({ stored: topic }: Topic, stored: Appended): boolean {
+    const { config, store } = this.#parts;
+    const { uniqueKey, uniqueKeyStart, uniqueKeyEnd } = stored;
+    const hash = store.keys.hashOf(topic, uniqueKey, uniqueKeyStart, uniqueKeyEnd);
+    const sinceMs = stored.storeTimestamp - config.idempotenceWindow - INDEX_STEP_MS;
+    return !store.keys.isOn || store.keys.hasOlder(hash, sinceMs);
+  }
+
+  #findEqual(sending: Sending, key: string): readonly DecodedRecord[] | undefined {
+    const { store } = this.#parts;
     if (!store.keys.isOn) {
       throw new Failure(
         'IllegalMessage',
@@ -91,24 +146,46 @@ export class Duplicates {
     return undefined;
   }
 
-  /**
-   * Whether an older message may have the same key as `stored`, which was just appended. The test is
-   * fast and reads no log. In the rare case of true, the caller must undo the append and call `find`.
-   */
-  mayHave({ stored: topic }: Topic, stored: Appended): boolean {
-    const { config, store } = this.#parts;
-    const { uniqueKey, uniqueKeyStart, uniqueKeyEnd } = stored;
-    const hash = store.keys.hashOf(topic, uniqueKey, uniqueKeyStart, uniqueKeyEnd);
-    const sinceMs = stored.storeTimestamp - config.idempotenceWindow - INDEX_STEP_MS;
-    return !store.keys.isOn || store.keys.hasOlder(hash, sinceMs);
+  #findOtherTry(sending: Sending, key: string): readonly DecodedRecord[] {
+    const { clock, config, store } = this.#parts;
+    const { messages, request, topic } = sending;
+    const isRepeat = request.command.fields[REPEAT_FIELD] !== undefined;
+    if (!store.keys.isOn || !(isRepeat || this.isKeyOvertaken(topic, key))) return [];
+    let found: readonly DecodedRecord[] = [];
+    for (let parts = 0; parts < PARTS_MAX && found.length < messages.length; parts++) {
+      const rest = { ...sending, messages: messages.slice(found.length) };
+      const part = this.#findPart(rest, found.at(-1)?.logOffset ?? -1, messages.length);
+      if (part.length === 0) break;
+      found = found.concat(part);
+    }
+    if (isRepeat && found.length === 0) {
+      this.#early.add(this.#hashOf(topic, key), clock.wallMs() + config.idempotenceWindow);
+    }
+    return found;
+  }
+
+  /** Finds the first messages of `rest`, where another try has stored them after the offset `after`. */
+  #findPart(rest: Sending, after: number, batchLength: number): readonly DecodedRecord[] {
+    const key = rest.messages[0]?.properties.get(PROPERTY.UNIQUE_KEY) ?? '';
+    const bornMs = Number(rest.request.header.bornTimestamp);
+    const isOfThisSend = (record: DecodedRecord | undefined): boolean =>
+      record?.bornTimestamp === bornMs;
+    for (const start of this.#candidates(rest, key, batchLength + OTHERS_MAX)) {
+      if (start <= after || !isOfThisSend(this.#compare(rest, start, 1)[0])) continue;
+      return this.#compare(rest, start, rest.messages.length).filter(isOfThisSend);
+    }
+    return [];
+  }
+
+  #hashOf({ stored }: Topic, key: string): number {
+    const bytes = Buffer.from(key);
+    return this.#parts.store.keys.hashOf(stored, bytes, 0, bytes.length);
   }
 
   #candidates({ storedIn }: Sending, key: string, hitsMax: number): readonly LogOffset[] {
     const { clock, config, store } = this.#parts;
     const sinceMs = clock.wallMs() - config.idempotenceWindow - INDEX_STEP_MS;
-    const bytes = Buffer.from(key);
-    const hash = store.keys.hashOf(storedIn.stored, bytes, 0, bytes.length);
-    const found = store.keys.findNewest(hash, sinceMs, hitsMax);
+    const found = store.keys.findNewest(this.#hashOf(storedIn, key), sinceMs, hitsMax);
     // Only written messages can be read.
     if ((found.at(-1) ?? 0) >= store.writtenEnd) store.write();
     return found;
@@ -151,12 +228,8 @@ function refuseDuringRepair(): never {
   throw new Failure('SystemBusy', `Cannot store the message only once: ${reason}`);
 }
 
-/**
- * Whether to check this send for duplicates. A message that a consumer republishes (it has the property
- * REGION) is not checked. Nor is a half message, because one commit or rollback ends all its copies.
- */
-function isWanted({ topic, storedIn, messages }: Sending): boolean {
-  if (isDerivedTopic(topic.name) || storedIn.name === HALF_TOPIC) return false;
+/** A message that a consumer republishes (it has the property REGION) is meant as a new one. */
+function isIdempotent({ topic, messages }: Sending): boolean {
   return messages.every(
     ({ properties }) =>
       (topic.isIdempotent || properties.get(PROPERTY.IDEMPOTENT) === 'true') &&

@@ -53,7 +53,7 @@ export class Applications {
     const { isOnceIn, start }: ProducerKind = producerKinds[kind];
     const { credentials = this.#access.credentials } = own;
     const client = await start({ ...this.#access, credentials }, topic.name);
-    const isOnce = isOnceIn === 'all' || (isOnceIn === 'idempotent' && topic.isIdempotent);
+    const isOnce = isOnceIn === 'all';
     const plan = {
       name: `${kind}#${this.#count++}`,
       topic: topic.name,

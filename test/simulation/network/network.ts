@@ -9,7 +9,7 @@ import type {
   Listener,
   Network,
 } from '../../../runtime/mod.ts';
-import { formatAddress, NetworkError } from '../../../runtime/mod.ts';
+import { formatAddress, NetworkError, startTimeout } from '../../../runtime/mod.ts';
 import { connect } from './connection.ts';
 import type { Bound, Machine, Place, SharedNetwork } from './shared-network.ts';
 
@@ -91,7 +91,11 @@ class Dial {
       });
       return;
     }
-    process.after(caller.timeoutMs * 1000, () => {
+    const clock = {
+      after: (delayMs: number, run: () => void) => process.after(delayMs * 1000, run),
+      monotonicMs: () => process.nowUs / 1000,
+    };
+    startTimeout(clock, caller.timeoutMs, () => {
       this.#fail(caller, 'TimedOut', `no answer within ${caller.timeoutMs} ms`);
     });
     process.whenFree(() => this.#attempt(caller, to));

@@ -125,12 +125,8 @@ export class ApplicationModel implements Model {
       pauseMs: PAUSE_MS,
       keys: type === 'FIFO' ? 3 : undefined,
       delayMsMax: type === 'DELAY' ? 3000 : undefined,
-      // The other Node producers store a message twice if its answer is lost.
       // A broker that ends while it delivers delayed messages may repeat them.
-      isOnce:
-        isOnceIn === 'all' &&
-        type !== 'DELAY' &&
-        (kind === 'node-idempotent' || type === 'TRANSACTION'),
+      isOnce: isOnceIn === 'all' && type !== 'DELAY',
     };
     this.#sendings.push(new Sending(this.#access.runtime, client, plan, this.#write).start());
   }

@@ -17,8 +17,8 @@ import {
 } from '../../test/fakes/client/topic-t.ts';
 import { type SimulatedServer } from '../../test/simulation/clusters/simulated-server.ts';
 import { SENDS } from '../../test/simulation/clusters/tap.ts';
+import { UnconfirmedSend } from '../messages/unconfirmed-send.ts';
 import { Producer } from './producer.ts';
-import { UnconfirmedSend } from './unconfirmed-send.ts';
 
 interface World extends Omit<TopicT, 'send'> {
   readonly first: SimulatedServer;
@@ -75,7 +75,7 @@ test.each(['NotReady', 'ServiceNotAvailable'] as const)(
 );
 
 test('a certain refusal of the last try does not hide the doubt of an earlier one', () =>
-  world({}, async ({ tap, send, first, second }) => {
+  world({ producer: { idempotent: false } }, async ({ tap, send, first, second }) => {
     tap.refuse(first, SENDS, 'NotConfirmed');
     tap.refuse(second, SENDS, 'IllegalMessage');
     expect(await send()).toMatchObject({

@@ -8,6 +8,7 @@
 import type { LayoutAnswer, TopicRouteData } from '../../../protocol/bodies/mod.ts';
 import { PERMISSION } from '../../../protocol/mod.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
+import type { KnownGroups } from '../../security/sharing/known-groups.ts';
 import type { Sharing } from '../../security/sharing/sharing.ts';
 import {
   GENERATIONS_MAX,
@@ -28,6 +29,7 @@ import { findNeededFrom, type ProgressParts } from './progress.ts';
 export interface ReviewParts
   extends ProgressParts,
     Pick<Kernel, 'clock' | 'config' | 'nameServers' | 'otherBrokers'> {
+  readonly members: Pick<KnownGroups, 'names'>;
   readonly peers: Peers;
   readonly sharing: Pick<Sharing, 'mayLackChanges'>;
 }
@@ -54,7 +56,8 @@ export class Review {
   async run(): Promise<string | undefined> {
     const placement = this.#placement;
     const { doubt } = placement;
-    const reachesAll = !this.#parts.sharing.mayLackChanges;
+    const { members, sharing } = this.#parts;
+    const reachesAll = !sharing.mayLackChanges;
     await placement.load();
     const told = await placement.makeSafe();
     const finding = this.#findRoute();
@@ -71,8 +74,9 @@ export class Review {
     // A newer generation has asked for another round.
     if (versionOf(placement.entry) !== versionOf(told)) return undefined;
     const silent = [...answers.keys()].filter((name) => answers.get(name) === 'silent');
-    placement.mayLackLayout =
-      told.generations.length === 0 && silent.length > 0 && !placement.hasMessages;
+    // Without a route, this master does not even know whom to ask.
+    const isUnheard = silent.length > 0 || (route === undefined && members.names().length > 0);
+    placement.mayLackLayout = told.generations.length === 0 && isUnheard && !placement.hasMessages;
     // No generation settles without each group of the one before it.
     const hasWitness = groupsOf(told).some((it) => typeof answers.get(it.brokerName) === 'object');
     if (doubt !== undefined) doubt.isCompared ||= hasWitness || reachesAll;

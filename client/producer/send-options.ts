@@ -21,7 +21,7 @@ export interface SenderOptions {
   /** Further sends wait while this many bytes are on their way; 8 MiB if absent. */
   readonly runningBytesMax?: number;
   /** How bodies of 4 KiB or more are compressed; `zlib` if absent. `sendBatch` compresses nothing. */
-  readonly compression?: 'zlib' | 'zstd' | 'lz4' | 'none';
+  readonly compression?: 'zlib' | 'zstd' | 'none';
 }
 
 export interface SendOptions {

@@ -16,7 +16,7 @@ test('through waits and compression, each key keeps its order, and close waits f
       fc.record({
         runningSendsMax: fc.integer({ min: 1, max: 30 }),
         runningBytesMax: fc.constantFrom(100, 100_000, 1e7),
-        compression: fc.constantFrom('zlib', 'zstd', 'lz4', 'none' as const),
+        compression: fc.constantFrom('zlib', 'zstd', 'none' as const),
       }),
       fc.constantFrom('T', 'New'),
       fc.array(
@@ -50,7 +50,6 @@ test('through waits and compression, each key keeps its order, and close waits f
 test.each([
   ['zlib', 0x301],
   ['zstd', 0x201],
-  ['lz4', 0x101],
   ['none', 0],
 ] as const)('compression %s is named in the flag, and keeps its own copy', (compression, sysFlag) =>
   withTopic({ producer: { compression } }, async ({ producer, stored }) => {

@@ -1,8 +1,7 @@
 /** Compressed message bodies, in the three formats that RocketMQ's system flag can name. */
 import { deflateSync, unzipSync, zstdDecompressSync } from 'node:zlib';
-import { type Clock, endOfTurn, type Runtime, Semaphore } from '../../runtime/mod.ts';
+import type { Runtime } from '../../runtime/mod.ts';
 import { decompressLz4Frame } from './lz4-frame.ts';
-import { writeLz4Frame } from './lz4-writer.ts';
 import { SYS_FLAG } from './sys-flag.ts';
 
 const ZLIB_LEVEL = 5;
@@ -10,29 +9,26 @@ const ZSTD_LEVEL = 3;
 /** Maximum size of a decompressed body. For comparison, frames are limited to 16 MiB. */
 export const BODY_BYTES_MAX = 67_108_864;
 
-type Machine = Pick<Runtime, 'clock' | 'compress'>;
-
+/** The formats that Node can write. */
 const codecs = {
-  zlib: {
-    flag: SYS_FLAG.compressionZlib,
-    run: (machine: Machine, body: Buffer) =>
-      machine.compress(body, { format: 'zlib', level: ZLIB_LEVEL }),
-  },
-  zstd: {
-    flag: SYS_FLAG.compressionZstd,
-    run: (machine: Machine, body: Buffer) =>
-      machine.compress(body, { format: 'zstd', level: ZSTD_LEVEL }),
-  },
-  lz4: { flag: SYS_FLAG.compressionLz4, run: compressWithLz4 },
+  zlib: { flag: SYS_FLAG.compressionZlib, level: ZLIB_LEVEL },
+  zstd: { flag: SYS_FLAG.compressionZstd, level: ZSTD_LEVEL },
 } as const;
 
 export type Codec = keyof typeof codecs;
 export const CODECS = Object.keys(codecs) as readonly Codec[];
 
 /** Like `compress`, but the event loop goes on meanwhile. */
-export async function compressAside(machine: Machine, body: Buffer, codec: Codec) {
-  const { flag, run } = codecs[codec];
-  return { body: await run(machine, body), sysFlag: SYS_FLAG.compressed | flag };
+export async function compressAside(
+  runtime: Pick<Runtime, 'compress'>,
+  body: Buffer,
+  format: Codec,
+) {
+  const { flag, level } = codecs[format];
+  return {
+    body: await runtime.compress(body, { format, level }),
+    sysFlag: SYS_FLAG.compressed | flag,
+  };
 }
 
 /** Compresses with zlib, and returns the `sysFlag` bits that mark the body as compressed. */
@@ -53,19 +49,4 @@ export function decompress(body: Buffer, sysFlag: number, bytesMax = BODY_BYTES_
   }
   // Also reads gzip, which gRPC producers send.
   return unzipSync(body, { maxOutputLength: bytesMax });
-}
-
-/** All bodies of a process take turns, so that a turn of the event loop has one block at most. */
-const lz4TurnsByClock = new WeakMap<Clock, Semaphore>();
-
-function compressWithLz4({ clock }: Machine, body: Buffer): Promise<Buffer> {
-  const turns = lz4TurnsByClock.getOrInsertComputed(clock, () => new Semaphore(1));
-  return turns.run(async () => {
-    const parts: Buffer[] = [];
-    for (const part of writeLz4Frame(body)) {
-      parts.push(part);
-      await endOfTurn(clock);
-    }
-    return Buffer.concat(parts);
-  });
 }

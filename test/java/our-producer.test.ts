@@ -57,7 +57,7 @@ test('an answer that arrives while the event loop is blocked counts', async () =
 
 test("Java's client reads each compression", async () => {
   const topic = await create('packed');
-  const codecs = ['zlib', 'zstd', 'lz4', 'none'] as const;
+  const codecs = ['zlib', 'zstd', 'none'] as const;
   const textOf = (name: string): string =>
     Array.from({ length: 9000 }, (_, at) => `${name}${at % 700}-`).join('');
   for (const compression of codecs) {

@@ -7,7 +7,8 @@ import {
   ownVersion,
   PLUGIN,
 } from '../runtime/command/mod.ts';
-import { findNearest, withoutPasswords } from '../runtime/config/mod.ts';
+import { withoutPasswords } from '../runtime/config/mod.ts';
+import { findNearest } from '../runtime/mod.ts';
 import { addAdmin } from './admin/admin-command.ts';
 import type { CommandTable } from './admin/command-table.ts';
 import { addBackups } from './backup-commands.ts';

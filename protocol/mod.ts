@@ -72,6 +72,7 @@ export {
   type LanguageName,
   languageCode,
   languageName,
+  NODE_JS,
   versionName,
   versionNumber,
 } from './frames/peer-software.ts';

@@ -56,6 +56,7 @@ export {
 export { Holders, Shares } from './limits/shares.ts';
 export type { Facts, Log } from './log.ts';
 export { andThen, awaiting } from './maybe-promise.ts';
+export { findNearest } from './nearest.ts';
 export {
   type Address,
   type Connection,

@@ -20,6 +20,7 @@ const DOCUMENTED = [
   'MessageSearch',
   'UnconfirmedSend',
   'StuckMessage',
+  'ClientProblem',
   'PartialChange',
   'Failure',
   'RemoteRefusal',

@@ -2,7 +2,7 @@
 import { type GroupConfig, isOwnGroup } from '../../client/mod.ts';
 import { DEFAULT_RETRIES_MAX, groupAttribute } from '../../protocol/bodies/mod.ts';
 import { Failure, requireGroupName } from '../../protocol/mod.ts';
-import { findNearest } from '../../runtime/config/mod.ts';
+import { findNearest } from '../../runtime/mod.ts';
 import type { BrokerProcess, Masters } from '../brokers/masters.ts';
 
 export interface GroupOnMaster {

@@ -14,7 +14,7 @@ import {
   requireTopicName,
   responseCodes,
 } from '../../protocol/mod.ts';
-import { findNearest } from '../../runtime/config/mod.ts';
+import { findNearest } from '../../runtime/mod.ts';
 import { AdminError } from '../admin-error.ts';
 import { requireMasters } from '../brokers/masters.ts';
 import type { Connection } from '../connection.ts';

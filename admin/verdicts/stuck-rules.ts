@@ -196,6 +196,7 @@ function poppedQueues({ open }: Evidence): PoppedQueue[] {
  */
 function isFailingInOrder({ queue, holder, later, state }: HeldQueue): boolean {
   if (later.failures !== undefined) return true;
+  if (state.software !== undefined) return false;
   const work = state.work.find(({ topic }) => topic === queue.topic);
   if (!state.isOrdered || work === undefined || work.failedPerSecond === 0) return false;
   const wasTakenAgain = later.lastConsumeTimestamp > holder.lastConsumeTimestamp;
@@ -229,7 +230,8 @@ function hasFetchedNothing({ brokers, gaps, members, timestamp }: Evidence): boo
   );
   const isPopKnown = brokers.every(({ recentPops }) => recentPops !== null);
   const isProven = members.every((member) =>
-    member.state?.protocol === 'grpc'
+    member.state?.protocol === 'grpc' ||
+    (member.state?.mode === 'pop' && member.state.software !== undefined)
       ? isPopKnown
       : (findUptimeMs(member, timestamp) ?? 0) >= RATE_SPAN_MS,
   );

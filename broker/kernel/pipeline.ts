@@ -13,6 +13,7 @@ import {
   EXACT_NAME_FIELD,
   Failure,
   JAVA,
+  NODE_JS,
   versionName,
 } from '../../protocol/mod.ts';
 import { assert } from '../../runtime/mod.ts';
@@ -117,5 +118,6 @@ function standby({ role }: Kernel): Step {
 
 /** Whether the client may mistake a refusal for "no offset", as Java clients before version 5 do. */
 function mayMisread({ language, version }: AnyRequest['command']): boolean {
+  if (language === NODE_JS) return false;
   return language !== JAVA || /^V[34]/.test(versionName(version));
 }

@@ -126,7 +126,7 @@ describe('a group', () => {
         expect(await it.json((to) => describeGroup(to, 'g', {}))).toMatchObject({
           isOnline: true,
           messageModel: 'CLUSTERING',
-          members: [{ language: 'JAVA', version: 479 }],
+          members: [{ language: 'NODE_JS', version: 479 }],
           topics: expect.arrayContaining([
             expect.objectContaining({ topic: 'T', subscription: 'A || B' }),
           ]) as unknown,
@@ -135,7 +135,7 @@ describe('a group', () => {
         const terminal = it.terminal();
         await describeGroup(terminal, 'g', {});
         const text = terminal.printed.join('\n');
-        for (const part of ['online', 'A || B', 'JAVA', '5.3.3', 'broker-b:1']) {
+        for (const part of ['online', 'A || B', 'NODE_JS', '5.3.3', 'broker-b:1']) {
           expect(text).toContain(part);
         }
       }

@@ -202,6 +202,8 @@ function readPem(file: string): string {
 /** Sends the client's log to standard error, so that it does not mix with the results. */
 function noteLog(note: (text: string) => void, above: Facts = {}): Log {
   const line = (sentence: string, facts: Facts = {}): void => {
+    // A client's problem also fails the command or reaches its `onError`, which says it again.
+    if ('nextStep' in facts) return;
     const shown = Object.entries({ ...above, ...facts }).map(([name, value]) => {
       return ` ${name}=${value instanceof Error ? value.message : String(value)}`;
     });

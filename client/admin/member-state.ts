@@ -1,5 +1,6 @@
 /** What a member of a consumer group reports about itself. */
 import type { MessageQueue } from '../messages/message.ts';
+import { PROBLEM_KEY, SOFTWARE_NAME } from '../session/software.ts';
 import type { GroupSubscription } from './calls/groups.ts';
 import type { Server } from './server.ts';
 
@@ -49,6 +50,10 @@ export interface MemberState {
   readonly isOrdered: boolean;
   /** The topics that the application has paused. Only our client reports them. */
   readonly pausedTopics?: readonly string[];
+  /** The name and version of our client. Absent for other clients. */
+  readonly software?: string;
+  /** Why the member cannot work. Only our client reports that. */
+  readonly problems?: readonly string[];
 }
 
 export async function readMemberState(
@@ -60,7 +65,12 @@ export async function readMemberState(
   const header = { consumerGroup: group, clientId, jstackEnable: withStacks };
   const info = await broker.ask('GET_CONSUMER_RUNNING_INFO', what, header);
   const { properties, mqTable, statusTable, jstack, subscriptionSet } = info;
-  const isGrpc = properties.get('PROP_CONSUME_TYPE') === 'CONSUME_POP';
+  const software = properties.get('PROP_CLIENT_VERSION') ?? '';
+  const isOurs = software.startsWith(SOFTWARE_NAME);
+  const pops = properties.get('PROP_CONSUME_TYPE') === 'CONSUME_POP';
+  const problems = [...info.userConsumerInfo].flatMap(([key, text]) =>
+    key.startsWith(PROBLEM_KEY) ? [text] : [],
+  );
   const pulls = properties.get('PROP_CONSUME_TYPE') === 'CONSUME_ACTIVELY';
   const assignedMode = pulls ? 'pull' : 'push';
   return {
@@ -88,8 +98,9 @@ export async function readMemberState(
     subscriptions: subscriptionSet.map(({ topic, subString, expressionType }) => {
       return { topic, expression: subString, expressionType };
     }),
-    protocol: isGrpc ? 'grpc' : 'remoting',
-    mode: isGrpc || info.mqPopTable.size > 0 ? 'pop' : assignedMode,
+    ...(isOurs && { software, problems }),
+    protocol: pops && !isOurs ? 'grpc' : 'remoting',
+    mode: pops || info.mqPopTable.size > 0 ? 'pop' : assignedMode,
     isOrdered: properties.get('PROP_CONSUMEORDERLY') === 'true',
     ...(info.pausedTopics && { pausedTopics: info.pausedTopics }),
   };

@@ -10,16 +10,24 @@ import { type Command, clientRequests, Failure } from '../../protocol/mod.ts';
 import type { Runtime, Timer } from '../../runtime/mod.ts';
 import { type MessageQueue, showQueue } from '../messages/message.ts';
 import { started } from '../session/abortable.ts';
+import { is, type Rule, type RulesOf } from '../session/option-rules.ts';
 import { type StartArguments, withRuntime } from '../session/options.ts';
 import { BaseConsumer } from './base-consumer.ts';
 import { Member } from './member.ts';
-import type { MemberOptions, MessageHandler } from './member-options.ts';
+import { MEMBER_RULES, type MemberOptions, type MessageHandler } from './member-options.ts';
 import { type OffsetStore, QueueConsumer } from './queue-consumer.ts';
 import { QueueLock } from './queue-lock.ts';
 import { QueueOrders } from './queue-orders.ts';
 import { Rebalancer } from './rebalance.ts';
-import { StartPlace } from './start-place.ts';
-import type { Filter, StartFrom, Subscription } from './subscription.ts';
+import { StartPlace } from './start/start-place.ts';
+import { watchOffsets } from './start/watched-offsets.ts';
+import {
+  type Filter,
+  START_RULE,
+  type StartFrom,
+  SUBSCRIPTIONS_RULE,
+  type Subscription,
+} from './subscription.ts';
 
 const REBALANCE_MS = 20_000;
 const COMMIT_MS = 5000;
@@ -42,8 +50,8 @@ export interface ConsumerStartOptions extends MemberOptions {
    */
   readonly assignment?: 'shared' | 'all';
   /**
-   * Where this member stores its offsets if `assignment` is `all`. By default they are kept in memory,
-   * so a restarted member begins at `startFrom`.
+   * Where this member stores its offsets if `assignment` is `all`. Without it, you must give
+   * `startFrom`, where the member then begins after each restart.
    */
   readonly offsets?: OffsetStore;
   /** Number of messages to ask for in one pull. The default is 32, or 256 while handlers are fast. */
@@ -54,6 +62,23 @@ export interface ConsumerStartOptions extends MemberOptions {
 export interface ConsumerOptions extends ConsumerStartOptions {
   readonly onMessage: MessageHandler;
 }
+
+const OFFSETS_RULE: Rule = {
+  expected: 'an object with get and set, such as a Map',
+  accepts: (value) =>
+    is.object.accepts(value) &&
+    ['get', 'set'].every((name) => is.callback.accepts(Reflect.get(value as object, name))),
+};
+
+const CONSUMER_RULES: RulesOf<ConsumerStartOptions> = {
+  ...MEMBER_RULES,
+  subscriptions: SUBSCRIPTIONS_RULE,
+  startFrom: START_RULE,
+  ordered: is.flag,
+  assignment: is.oneOf('shared', 'all'),
+  offsets: OFFSETS_RULE,
+  batchMessages: is.numberFrom(1),
+};
 
 /** A member of a group that owns queues and pulls from them, like Java's push consumer. */
 export class Consumer extends BaseConsumer {
@@ -75,6 +100,10 @@ export class Consumer extends BaseConsumer {
       const message = `Cannot use the option offsets: it needs assignment "all", brokers keep the offsets of other groups`;
       throw new Failure('InvalidParameter', message);
     }
+    if (isBroadcasting && (options.offsets ?? options.startFrom) === undefined) {
+      const message = `Cannot broadcast without offsets or startFrom: a restart would skip messages. Give offsets to continue after a restart, or startFrom "last" to skip them`;
+      throw new Failure('InvalidParameter', message);
+    }
     const member = new Member(runtime, options, {
       mode: isBroadcasting ? 'all' : 'shared',
       isOrdered: options.ordered === true,
@@ -86,16 +115,16 @@ export class Consumer extends BaseConsumer {
     super(member);
     this.#member = member;
     this.#options = options;
-    this.#startPlace = new StartPlace(member.session, options.startFrom);
+    const offsets = options.offsets && watchOffsets(options.offsets, member.session.problems);
+    this.#startPlace = new StartPlace(member.session, options.startFrom, offsets);
     this.#orders = new QueueOrders(member.session, options.group, options.ordered);
-    this.#ownOffsets = isBroadcasting ? (options.offsets ?? new Map()) : undefined;
+    this.#ownOffsets = isBroadcasting ? (offsets ?? new Map()) : undefined;
     this.#rebalancer = new Rebalancer({
       session: member.session,
       group: options.group,
       subscriptions: member.subscriptions,
       isBroadcasting,
       signal: this.#end.signal,
-      onError: member.warnIfLasting,
       startQueue: (subscription, queue) => this.#startQueue(subscription, queue),
     });
     const { clock } = runtime;
@@ -113,8 +142,9 @@ export class Consumer extends BaseConsumer {
   static async start(options: ConsumerStartOptions): Promise<Consumer>;
   static async start(runtime: Runtime, options: ConsumerStartOptions): Promise<Consumer>;
   static async start(...given: StartArguments<ConsumerStartOptions>): Promise<Consumer> {
-    const consumer = new Consumer(...withRuntime(given));
+    const consumer = new Consumer(...withRuntime(given, CONSUMER_RULES));
     return started(consumer, consumer.#options, async () => {
+      await consumer.#startPlace.remember(Object.keys(consumer.#options.subscriptions));
       await consumer.#member.join();
       await consumer.#rebalancer.rebalance();
       await Promise.all(consumer.#rebalancer.queues.map(({ placed }) => placed));

@@ -55,6 +55,8 @@ function deliver(
   message: ReceivedMessage,
   delivery: Delivery,
 ): Promise<void> | undefined {
+  const { rates } = member.handling;
+  const startMs = rates.nowMs;
   let result: void | Promise<void>;
   try {
     result = member.handling.call(message, delivery.hold.signal);
@@ -62,11 +64,15 @@ function deliver(
     return sendBack(member, message, delivery, error);
   }
   if (result === undefined) {
+    rates.noteDone(message.topic, startMs);
     delivery.onDone(message);
     return undefined;
   }
   return Promise.resolve(result).then(
-    () => delivery.onDone(message),
+    () => {
+      rates.noteDone(message.topic, startMs);
+      return delivery.onDone(message);
+    },
     (error: unknown) => sendBack(member, message, delivery, error),
   );
 }

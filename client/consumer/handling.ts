@@ -5,9 +5,9 @@ import { unreadableError, withPlainBody } from '../messages/message-decoding.ts'
 import type { Tracing } from '../messages/tracing.ts';
 import { HandlerPool } from './handler-pool.ts';
 import { Inbox } from './inbox.ts';
-import { type MemberOptions, type MessageHandler, requireRange } from './member-options.ts';
+import type { MemberOptions, MessageHandler } from './member-options.ts';
 import { Pauses } from './pauses.ts';
-import { DAYS_3_MS } from './pull-limits.ts';
+import { Rates } from './status/rates.ts';
 import { StuckMessage } from './stuck-message.ts';
 import { withTimeLimit } from './time-limit.ts';
 
@@ -52,6 +52,7 @@ export class Handling {
   readonly retriesMax: number;
   readonly timeoutMs: number | undefined;
   readonly pauses: Pauses;
+  readonly rates: Rates;
   readonly pool: HandlerPool<ReceivedMessage>;
   readonly inbox: Inbox | undefined;
   readonly #give: MessageHandler;
@@ -71,8 +72,6 @@ export class Handling {
   ) {
     const { concurrency = 20, graceMs = GRACE_MS, group, handlerTimeoutMs: timeoutMs } = options;
     const { clock } = runtime;
-    requireRange('handlerTimeoutMs', timeoutMs, 1, DAYS_3_MS);
-    requireRange('graceMs', graceMs, 0, DAYS_3_MS);
     this.concurrency = concurrency;
     this.timeoutMs = timeoutMs;
     // Skipping an ordered message would let the later ones of its key overtake it.
@@ -83,6 +82,7 @@ export class Handling {
     this.#isBroadcasting = mode === 'all';
     const pauses = new Pauses(Object.keys(filters));
     this.pauses = pauses;
+    this.rates = new Rates(clock, Object.keys(filters));
     this.pool = new HandlerPool({
       clock,
       concurrency,
@@ -156,7 +156,9 @@ export class Handling {
     const handle = async (ready: ReceivedMessage): Promise<void> => {
       if (!hold.isHeld) return;
       if (this.inbox === undefined) this.#noteGiven(ready, true);
+      const startMs = this.rates.nowMs;
       await this.call(ready, signal);
+      this.rates.noteDone(ready.topic, startMs);
       outcome = 'done';
     };
     try {
@@ -218,6 +220,7 @@ export class Handling {
 
   noteFailure({ topic, messageId }: ReceivedMessage, error: unknown): void {
     if (error instanceof AssertionError) throw error;
+    this.rates.noteFailed(topic);
     this.#runtime.log.warn('A message could not be consumed', { topic, messageId, error });
   }
 }

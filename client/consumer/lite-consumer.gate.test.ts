@@ -98,7 +98,7 @@ test('a group that is not bound to the parent causes a warning', () =>
   world({}, async ({ consume, sleep, warnings }) => {
     await using _consumer = await consume({ group: 'unbound', liteTopics: ['a'] });
     await sleep(500);
-    expect(warnings).toEqual(['A broker refuses to pop messages']);
+    expect(warnings).toEqual(['A consumer gets no messages until this is corrected']);
   }));
 
 test('a wildcard group gets all lite topics, and refuses single ones', () =>

@@ -3,12 +3,19 @@ import { brokerRequests, type Command, clientRequests } from '../../protocol/mod
 import type { Runtime } from '../../runtime/mod.ts';
 import type { ReceivedMessage } from '../messages/message.ts';
 import { started } from '../session/abortable.ts';
+import { is, type Rule, type RulesOf, required } from '../session/option-rules.ts';
 import { type StartArguments, withRuntime } from '../session/options.ts';
 import { BaseConsumer } from './base-consumer.ts';
 import { type LiteStart, LiteSubscription } from './lite-subscription.ts';
 import { Member } from './member.ts';
 import { type Popped, readLitePopped } from './popped.ts';
-import { type PopCall, Popping, type PoppingOptions, requirePoppingOptions } from './popping.ts';
+import {
+  POPPING_RULES,
+  type PopCall,
+  Popping,
+  type PoppingOptions,
+  requirePoppingOptions,
+} from './popping.ts';
 import { EMPTY_POPS } from './pull-limits.ts';
 
 export interface LiteConsumerOptions extends PoppingOptions {
@@ -19,6 +26,18 @@ export interface LiteConsumerOptions extends PoppingOptions {
   /** Called when another member of an exclusive group has taken a lite topic. Must not throw. */
   readonly onEvicted?: (liteTopic: string) => void;
 }
+
+const NAMES_RULE: Rule = {
+  expected: 'a list of names',
+  accepts: (value) => Array.isArray(value) && value.every((name) => is.text.accepts(name)),
+};
+
+const LITE_RULES: RulesOf<LiteConsumerOptions> = {
+  ...POPPING_RULES,
+  topic: required(is.text),
+  liteTopics: NAMES_RULE,
+  onEvicted: is.callback,
+};
 
 /** A member of a group that subscribes to lite topics. Each lite topic is consumed in order. */
 export class LiteConsumer extends BaseConsumer {
@@ -48,7 +67,7 @@ export class LiteConsumer extends BaseConsumer {
   static async start(options: LiteConsumerOptions): Promise<LiteConsumer>;
   static async start(runtime: Runtime, options: LiteConsumerOptions): Promise<LiteConsumer>;
   static async start(...given: StartArguments<LiteConsumerOptions>): Promise<LiteConsumer> {
-    const consumer = new LiteConsumer(...withRuntime(given));
+    const consumer = new LiteConsumer(...withRuntime(given, LITE_RULES));
     const { liteTopics = [] } = consumer.#options;
     return started(consumer, consumer.#options, async () => {
       await consumer.#member.join();
@@ -98,12 +117,19 @@ export class LiteConsumer extends BaseConsumer {
     const { clientId } = this.#member.session;
     await this.#subscription.inform(place.brokerName);
     const answer = await this.#member.askMaster(place, brokerRequests.POP_LITE_MESSAGE, {
-      header: { ...header, clientId, maxMsgNum: messagesMax, hasSubscribed: true },
+      header: {
+        ...header,
+        clientId,
+        maxMsgNum: messagesMax,
+        hasSubscribed: true,
+        asksRemoved: true,
+      },
       outcomes: EMPTY_POPS,
       what: `pop from the lite topics of "${place.topic}"`,
       ...limits,
     });
     if (answer.header.lacksSubscription === true) await this.#subscription.repeat(place.brokerName);
+    this.#member.noteRemoved(place, answer.header.removedCount);
     return readLitePopped(place, answer);
   }
 }

@@ -2,7 +2,9 @@
 import { Failure } from '../../protocol/mod.ts';
 import type { ReceivedMessage } from '../messages/message.ts';
 import type { StartOptions } from '../session/abortable.ts';
-import type { ClientOptions } from '../session/options.ts';
+import { is, type RulesOf, required } from '../session/option-rules.ts';
+import { CLIENT_RULES, type ClientOptions } from '../session/options.ts';
+import { DAYS_3_MS } from './pull-limits.ts';
 
 export type MessageHandler = (
   message: ReceivedMessage,
@@ -19,8 +21,9 @@ export interface MemberOptions extends ClientOptions, StartOptions {
    */
   readonly onMessage?: MessageHandler | undefined;
   /**
-   * Called when a request to a broker has failed or a body cannot be decompressed, and with a
-   * `StuckMessage` while an ordered message keeps failing. The consumer goes on. Must not throw.
+   * Called when a request to a broker has failed or a body cannot be decompressed, with a
+   * `ClientProblem` when the consumer cannot work, and with a `StuckMessage` while an ordered message
+   * keeps failing. The consumer goes on. Must not throw.
    */
   readonly onError?: (error: Error) => void;
   /**
@@ -47,6 +50,23 @@ export interface MemberOptions extends ClientOptions, StartOptions {
    */
   readonly graceMs?: number;
 }
+
+export const READING_RULES = {
+  ...CLIENT_RULES,
+  signal: is.object,
+  onMessage: is.callback,
+  onError: is.callback,
+};
+
+export const MEMBER_RULES: RulesOf<MemberOptions> = {
+  ...READING_RULES,
+  group: required(is.text),
+  retriesMax: is.numberFrom(0),
+  retryDelayMs: is.numberFrom(1, DAYS_3_MS),
+  concurrency: is.numberFrom(1),
+  handlerTimeoutMs: is.numberFrom(1, DAYS_3_MS),
+  graceMs: is.numberFrom(0, DAYS_3_MS),
+};
 
 /** Throws a `Failure` if the option is set and is not a number from `min` to `max`. */
 export function requireRange(name: string, value: unknown, min: number, max = Infinity): void {

@@ -1,8 +1,6 @@
 /** What every kind of consumer does as a member of its group: heartbeats, retries, dead letters. */
 
 import {
-  isStandbyRefusal,
-  RemoteRefusal,
   type Reply,
   SilenceWatch,
   type TypedRequest,
@@ -17,10 +15,9 @@ import {
   Failure,
   requireGroupName,
   requireTopicName,
-  responseCodes,
   retryTopic,
 } from '../../protocol/mod.ts';
-import { AssertionError, type Runtime, SampledWarning } from '../../runtime/mod.ts';
+import { AssertionError, type Runtime } from '../../runtime/mod.ts';
 import type { MessageQueue, ReceivedMessage } from '../messages/message.ts';
 import type { Settlement } from '../messages/tracing.ts';
 import { findMaster } from '../session/route.ts';
@@ -28,10 +25,9 @@ import { type Membership, Session } from '../session/session.ts';
 import { unlessRefused } from '../session/unless-refused.ts';
 import type { HandBackFields } from './hand-back.ts';
 import { Handling } from './handling.ts';
-import { type MemberOptions, requireRange } from './member-options.ts';
-import { DAYS_3_MS } from './pull-limits.ts';
-import { type QueueState, runningInfo } from './running-info.ts';
+import type { MemberOptions } from './member-options.ts';
 import { requireUsableFilter } from './sql-filter.ts';
+import { type QueueState, runningInfo } from './status/running-info.ts';
 import {
   type Filter,
   type StartFrom,
@@ -68,28 +64,23 @@ export class Member {
   readonly #options: MemberOptions;
   readonly #kind: MemberKind;
   readonly #startTimestamp: number;
-  readonly #warning: SampledWarning;
 
   constructor(runtime: Runtime, options: MemberOptions, kind: MemberKind) {
     const { group } = options;
     requireGroupName(group);
-    requireRange('concurrency', options.concurrency, 1);
-    requireRange('retryDelayMs', options.retryDelayMs, 1, DAYS_3_MS);
     const topics = Object.entries(kind.filters);
     for (const [topic] of topics) requireTopicName(topic);
     if (kind.mode === 'shared') topics.push([retryTopic(group), '*']);
     this.group = group;
     this.#options = options;
     this.#kind = kind;
-    this.#warning = new SampledWarning(
-      runtime,
-      'A consumer gets no messages until this is corrected',
-    );
     this.#startTimestamp = runtime.clock.wallMs();
     this.subscriptions = topics.map(([topic, filter]) =>
       subscriptionOf(topic, filter, this.#startTimestamp),
     );
     this.session = new Session(runtime, options, {
+      role: 'consumer',
+      onProblem: options.onError,
       membership: () => this.#membership(),
       onRequest: (command) =>
         command.code === clientRequests.GET_CONSUMER_RUNNING_INFO.code
@@ -118,10 +109,19 @@ export class Member {
     if (error instanceof Error) this.#options.onError?.(error);
   };
 
-  /** Logs errors that retries cannot fix, such as denied access, or the topic would just seem empty. */
+  /** Logs a wrong value of the application. The session itself reports what servers answer. */
   readonly warnIfLasting = (error: unknown): void => {
-    if (isLasting(error)) this.#warning.raise({ group: this.group, problem: error.message });
+    if (!(error instanceof Failure) || error.name !== 'InvalidParameter') return;
+    this.session.problems.raise('WrongValue', { key: 'value', detail: error.message });
   };
+
+  /** Reports the `removedCount` of a pop's answer. */
+  noteRemoved({ topic, brokerName }: Place, count = 0): void {
+    if (count === 0) return;
+    const what = `${count} messages of ${topic}@${brokerName}`;
+    const reason = `they were removed before "${this.group}" read them`;
+    this.session.problems.noteRemoved(`Cannot deliver ${what}: ${reason}`);
+  }
 
   /** Finds the master in the route, because the address in a message may be out of date. */
   async requireMaster({ topic, brokerName }: Place): Promise<string> {
@@ -198,15 +198,11 @@ export class Member {
       nameServers: this.session.nameServers.addresses,
       subscriptions: this.subscriptions.map(subscriptionData),
       queues,
+      statusTable: this.handling.rates.statusTable,
+      problems: this.session.problems.open,
       pausedTopics: this.handling.pauses.topics,
     });
   }
-}
-
-function isLasting(error: unknown): error is Error {
-  if (error instanceof Failure) return error.name === 'InvalidParameter';
-  if (!(error instanceof RemoteRefusal) || isStandbyRefusal(error)) return false;
-  return error.code === responseCodes.NO_PERMISSION;
 }
 
 function fromWhere(startFrom: StartFrom): ConsumerData['consumeFromWhere'] {

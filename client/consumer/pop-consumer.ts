@@ -1,24 +1,31 @@
 /** Consumes topics by POP: the broker distributes single messages, and no member owns a queue. */
-import { brokerRequests, Failure } from '../../protocol/mod.ts';
+import { brokerRequests } from '../../protocol/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import type { ReceivedMessage } from '../messages/message.ts';
 import { started } from '../session/abortable.ts';
+import { is, type RulesOf } from '../session/option-rules.ts';
 import { type StartArguments, withRuntime } from '../session/options.ts';
 import { BaseConsumer } from './base-consumer.ts';
 import { Member } from './member.ts';
 import { type Popped, readPopped } from './popped.ts';
-import { type PopCall, Popping, type PoppingOptions, requirePoppingOptions } from './popping.ts';
+import {
+  POPPING_RULES,
+  type PopCall,
+  Popping,
+  type PoppingOptions,
+  requirePoppingOptions,
+} from './popping.ts';
 import { EMPTY_POPS } from './pull-limits.ts';
-import type { Filter } from './subscription.ts';
+import { StartPlace } from './start/start-place.ts';
+import { type Filter, START_RULE, type StartFrom, SUBSCRIPTIONS_RULE } from './subscription.ts';
 
 const ALL_QUEUES = -1;
-const INIT_MODES = { first: 0, last: 1 } as const;
 
 export interface PopConsumerOptions extends PoppingOptions {
   /** The topics to consume, each with a filter: `'*'`, `'TagA || TagB'` or `{ sql: 'amount > 100' }`. */
   readonly subscriptions: Readonly<Record<string, Filter>>;
   /** Where a new group begins. If absent, like `last`, but a topic younger than half an hour is read whole. */
-  readonly startFrom?: 'first' | 'last';
+  readonly startFrom?: StartFrom;
   /**
    * Whether messages are handled in order. All members must use the same value. If absent, the group's
    * setting decides. By default, that orders only FIFO and compacted topics.
@@ -26,26 +33,29 @@ export interface PopConsumerOptions extends PoppingOptions {
   readonly ordered?: boolean;
 }
 
+const POP_RULES: RulesOf<PopConsumerOptions> = {
+  ...POPPING_RULES,
+  subscriptions: SUBSCRIPTIONS_RULE,
+  startFrom: START_RULE,
+  ordered: is.flag,
+};
+
 /** A group member that owns no queues. Each message is acknowledged separately. */
 export class PopConsumer extends BaseConsumer {
   readonly #member: Member;
   readonly #options: PopConsumerOptions;
   readonly #popping: Popping;
-  /** Set if the application has named the end as its start. */
-  readonly #startMs: number | undefined;
+  readonly #startPlace: StartPlace;
 
   private constructor(runtime: Runtime, options: PopConsumerOptions) {
     const { ordered: isOrdered = false, startFrom = 'last', subscriptions: filters } = options;
     requirePoppingOptions(options);
-    if (!Object.hasOwn(INIT_MODES, startFrom)) {
-      const message = 'Cannot use startFrom: a POP consumer begins at "first" or "last"';
-      throw new Failure('InvalidParameter', message);
-    }
     const member = new Member(runtime, options, { mode: 'pop', isOrdered, filters, startFrom });
     super(member);
     this.#member = member;
     this.#options = options;
-    this.#startMs = options.startFrom === 'last' ? Math.floor(runtime.clock.wallMs()) : undefined;
+    this.#startPlace = new StartPlace(member.session, options.startFrom);
+    this.#startPlace.settle();
     this.#popping = new Popping(member, options, (call) => this.#pop(call));
   }
 
@@ -56,7 +66,7 @@ export class PopConsumer extends BaseConsumer {
   static async start(options: PopConsumerOptions): Promise<PopConsumer>;
   static async start(runtime: Runtime, options: PopConsumerOptions): Promise<PopConsumer>;
   static async start(...given: StartArguments<PopConsumerOptions>): Promise<PopConsumer> {
-    const consumer = new PopConsumer(...withRuntime(given));
+    const consumer = new PopConsumer(...withRuntime(given, POP_RULES));
     return started(consumer, consumer.#options, async () => {
       await consumer.#member.join();
       consumer.#popping.start();
@@ -73,24 +83,26 @@ export class PopConsumer extends BaseConsumer {
   }
 
   async #pop({ header, limits, messagesMax, place, subscription }: PopCall): Promise<Popped[]> {
-    const { ordered, startFrom = 'last' } = this.#options;
+    const { group, ordered } = this.#options;
+    const start = await this.#startPlace.findPopStart(group, place);
     const answer = await this.#member.askMaster(place, brokerRequests.POP_MESSAGE, {
       header: {
         ...header,
         queueId: ALL_QUEUES,
         maxMsgNums: messagesMax,
-        initMode: INIT_MODES[startFrom],
-        startMs: this.#startMs,
+        ...start,
         expType: subscription.type,
         exp: subscription.expression,
         order: ordered ?? false,
         followsGroup: ordered === undefined,
         keyedMax: messagesMax,
+        asksRemoved: true,
       },
       outcomes: EMPTY_POPS,
       what: `pop from "${place.topic}"`,
       ...limits,
     });
+    this.#member.noteRemoved(place, answer.header.removedCount);
     return readPopped(place, answer);
   }
 }

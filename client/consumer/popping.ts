@@ -7,14 +7,15 @@
  * messages that fail for ever do not stop the other queues and lite topics.
  */
 
-import { type CallOptions, RemoteRefusal } from '../../network/remoting/mod.ts';
+import { type CallOptions } from '../../network/remoting/mod.ts';
 import { Failure, ORDERED_REVIVE_QUEUE } from '../../protocol/mod.ts';
-import { type Clock, SampledWarning, sleep, type Timer } from '../../runtime/mod.ts';
+import { type Clock, sleep, type Timer } from '../../runtime/mod.ts';
 import type { ReceivedMessage } from '../messages/message.ts';
+import { is, type RulesOf } from '../session/option-rules.ts';
 import { subscribeQueues } from '../session/route.ts';
 import { unlessRefused } from '../session/unless-refused.ts';
 import type { Member, Place } from './member.ts';
-import { type MemberOptions, requireRange } from './member-options.ts';
+import { MEMBER_RULES, type MemberOptions, requireRange } from './member-options.ts';
 import { PopRun } from './pop-run.ts';
 import type { Popped } from './popped.ts';
 import {
@@ -48,6 +49,13 @@ export interface PoppingOptions extends MemberOptions {
   /** Number of messages to ask for in one pop, up to 32; `concurrency` if absent. */
   readonly batchMessages?: number;
 }
+
+export const POPPING_RULES: RulesOf<PoppingOptions> = {
+  ...MEMBER_RULES,
+  invisibleMs: is.numberFrom(0),
+  autoRenew: is.flag,
+  batchMessages: is.numberFrom(0),
+};
 
 export interface PopCall {
   readonly place: Place;
@@ -195,7 +203,6 @@ export class Popping {
   async #popFrom(source: Source): Promise<void> {
     const { place, runs } = source;
     const { handling, report, session } = this.#member;
-    const warning = new SampledWarning(session.runtime, 'A broker refuses to pop messages');
     const rest = (ms: number) => sleep(this.#clock, ms, source.end.signal).catch(() => undefined);
     let attemptId: string | undefined;
     while (this.#isWanted(source)) {
@@ -223,8 +230,6 @@ export class Popping {
         if (count === 0 && restMs > 0) await rest(restMs);
       } catch (error) {
         if (this.#isStopping) break;
-        // Logs a refusal, because a wrong group or filter would otherwise look like an empty topic.
-        if (error instanceof RemoteRefusal) warning.raise({ ...place, problem: error.remark });
         report(error);
         await rest(pauseMsAfter(error));
         await unlessRefused(session.routes.refresh(place.topic));

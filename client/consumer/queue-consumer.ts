@@ -40,9 +40,8 @@ import {
 import type { QueueLock } from './queue-lock.ts';
 import type { QueueOrders } from './queue-orders.ts';
 import { QueueRun } from './queue-run.ts';
-import type { QueueState } from './running-info.ts';
-import { FilterWarning } from './sql-filter.ts';
-import { type StartPlace, wire } from './start-place.ts';
+import { type StartPlace, wire } from './start/start-place.ts';
+import type { QueueState } from './status/running-info.ts';
 import { type Subscription, wants } from './subscription.ts';
 
 const FLOW_CONTROL_MS = 20;
@@ -51,9 +50,8 @@ const OFFSET_RESET = 'OFFSET_RESET';
 /** Pulls are large only if handling a message takes less than this, so other queues are not delayed. */
 const FAST_MESSAGE_MS = 0.25;
 
-const { PULL_MESSAGE, QUERY_CONSUMER_OFFSET, UPDATE_CONSUMER_OFFSET } = brokerRequests;
-const { PULL_NOT_FOUND, PULL_RETRY_IMMEDIATELY, PULL_OFFSET_MOVED, QUERY_NOT_FOUND } =
-  responseCodes;
+const { PULL_MESSAGE, UPDATE_CONSUMER_OFFSET } = brokerRequests;
+const { PULL_NOT_FOUND, PULL_RETRY_IMMEDIATELY, PULL_OFFSET_MOVED } = responseCodes;
 
 /**
  * Stores the offsets of a broadcasting member, with keys like `orders@broker-a:0`. You can pass a
@@ -88,7 +86,6 @@ export class QueueConsumer {
   readonly #parts: QueueConsumerParts;
   readonly #end = new AbortController();
   readonly #unlocked: Hold = { signal: this.#end.signal, isHeld: true };
-  readonly #filterWarning: FilterWarning;
   readonly #placed = Promise.withResolvers<void>();
   readonly #running: Promise<void>;
   #current: QueueRun | undefined;
@@ -107,7 +104,6 @@ export class QueueConsumer {
 
   constructor(parts: QueueConsumerParts) {
     this.#parts = parts;
-    this.#filterWarning = new FilterWarning(parts.session.runtime, parts.subscription);
     this.#running = this.#run();
   }
 
@@ -303,11 +299,13 @@ export class QueueConsumer {
   }
 
   #reportRemoved(offset: number, firstStored: number): void {
-    const { group, onError, queue } = this.#parts;
+    const { group, queue, session } = this.#parts;
     // A new group may begin at 0 in a queue whose first messages are long gone.
     if (offset >= firstStored || (offset === 0 && !this.#hasResumed)) return;
     const what = `${firstStored - offset} messages of ${showQueue(queue)}`;
-    onError(new Error(`Cannot deliver ${what}: they were removed before "${group}" read them`));
+    session.problems.noteRemoved(
+      `Cannot deliver ${what}: they were removed before "${group}" read them`,
+    );
   }
 
   async #pull({ progress, signal }: QueueRun): Promise<Reply<PullAnswer>> {
@@ -345,7 +343,7 @@ export class QueueConsumer {
   }
 
   async #startOffset(): Promise<number> {
-    const { session, group, queue, ownOffsets } = this.#parts;
+    const { group, queue, ownOffsets } = this.#parts;
     const address = await this.#requireReplica();
     if (ownOffsets !== undefined) {
       const reading = Promise.resolve(ownOffsets.get(showQueue(queue)));
@@ -356,14 +354,9 @@ export class QueueConsumer {
       const message = `Cannot use the saved offset of ${showQueue(queue)}: it is ${JSON.stringify(saved)}, expected a whole number`;
       throw new Failure('InvalidParameter', message);
     }
-    const reply = await session.ask(address, QUERY_CONSUMER_OFFSET, {
-      header: { consumerGroup: group, ...wire(queue), startMs: this.#parts.startPlace.startMs },
-      fields: EXACT_NAME,
-      outcomes: [QUERY_NOT_FOUND],
-      what: `look up the offset of "${group}"`,
-    });
-    this.#hasResumed = reply.header.offset !== undefined;
-    return reply.header.offset ?? (await this.#firstOffset(address));
+    const { offset, isStored } = await this.#parts.startPlace.offsetOf(group, queue, address);
+    this.#hasResumed = isStored;
+    return offset;
   }
 
   async #firstOffset(address: string): Promise<number> {
@@ -389,7 +382,6 @@ export class QueueConsumer {
     const { session, queue, onError, orders } = this.#parts;
     const { signal } = this.#end;
     if (signal.aborted) return;
-    this.#filterWarning.note(error);
     const code = error instanceof RemoteRefusal ? error.code : undefined;
     if (code === responseCodes.TOPIC_NOT_EXIST) orders.forget(queue);
     const isFlowControl = code === responseCodes.FLOW_CONTROL;

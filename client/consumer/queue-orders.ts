@@ -8,7 +8,7 @@
 import { brokerRequests, EXACT_NAME, isRetryTopic, responseCodes } from '../../protocol/mod.ts';
 import type { MessageQueue } from '../messages/message.ts';
 import type { Session } from '../session/session.ts';
-import { wire } from './start-place.ts';
+import { wire } from './start/start-place.ts';
 
 /** After this time the broker is asked again, because the group or the topic may have changed. */
 const VALID_MS = 30_000;

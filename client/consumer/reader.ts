@@ -21,11 +21,13 @@ import { AssertionError, type Runtime, Semaphore, sleep, type Timer } from '../.
 import { type MessageQueue, type ReceivedMessage, showQueue } from '../messages/message.ts';
 import { decodeMessages, unreadableError, withPlainBody } from '../messages/message-decoding.ts';
 import { abortable, type StartOptions, started } from '../session/abortable.ts';
+import { is, type RulesOf, required } from '../session/option-rules.ts';
 import { type ClientOptions, type StartArguments, withRuntime } from '../session/options.ts';
 import { findReplica, subscribeQueues } from '../session/route.ts';
 import { Session } from '../session/session.ts';
 import { unlessRefused } from '../session/unless-refused.ts';
 import { Inbox, type LoopOptions } from './inbox.ts';
+import { READING_RULES } from './member-options.ts';
 import { Pauses } from './pauses.ts';
 import {
   BATCH_BYTES_MAX,
@@ -34,10 +36,11 @@ import {
   pauseMsAfter,
   SUSPEND_MS,
 } from './pull-limits.ts';
-import { FilterWarning, requireUsableFilter } from './sql-filter.ts';
-import { StartPlace, wire } from './start-place.ts';
+import { requireUsableFilter } from './sql-filter.ts';
+import { StartPlace, wire } from './start/start-place.ts';
 import {
   type Filter,
+  START_RULE,
   type StartFrom,
   type Subscription,
   subscriptionOf,
@@ -66,13 +69,19 @@ export interface ReaderOptions extends ReaderStartOptions {
   readonly onMessage: (message: ReceivedMessage) => void;
 }
 
+const READER_RULES: RulesOf<ReaderStartOptions> = {
+  ...READING_RULES,
+  topic: required(is.text),
+  expression: is.checkedLater,
+  startFrom: START_RULE,
+};
+
 /** Reads a topic without a group, and stores no offsets. It is also an async iterable. */
 export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
   readonly #session: Session;
   readonly #silenceWatch: SilenceWatch;
   readonly #options: ReaderStartOptions;
   readonly #subscription: Subscription;
-  readonly #filterWarning: FilterWarning;
   readonly #inbox: Inbox;
   readonly #pauses: Pauses;
   /**
@@ -89,10 +98,9 @@ export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
     requireTopicName(topic);
     this.#options = options;
     this.#subscription = subscriptionOf(topic, expression, 0);
-    this.#filterWarning = new FilterWarning(runtime, this.#subscription);
     this.#pauses = new Pauses([topic]);
     this.#inbox = new Inbox(runtime.clock, this.#pauses, { openMax: Infinity, graceMs: 0 });
-    this.#session = new Session(runtime, options);
+    this.#session = new Session(runtime, options, { role: 'consumer', onProblem: options.onError });
     this.#silenceWatch = new SilenceWatch(runtime.clock, TOOLS_GROUP, options.requestTimeoutMs);
   }
 
@@ -104,7 +112,7 @@ export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
   static async start(options: ReaderStartOptions): Promise<Reader>;
   static async start(runtime: Runtime, options: ReaderStartOptions): Promise<Reader>;
   static async start(...given: StartArguments<ReaderStartOptions>): Promise<Reader> {
-    const reader = new Reader(...withRuntime(given));
+    const reader = new Reader(...withRuntime(given, READER_RULES));
     return started(reader, reader.#options, () => reader.#begin());
   }
 
@@ -222,7 +230,7 @@ export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
     // `first` begins at 0, also in a queue whose first messages are long gone.
     if (reply.code === PULL_OFFSET_MOVED && offset > 0 && offset < minOffset) {
       const what = `${minOffset - offset} messages of ${showQueue(queue)}`;
-      this.#reportError(new Error(`Cannot read ${what}: they were removed`));
+      this.#session.problems.noteRemoved(`Cannot read ${what}: they were removed`);
     }
     const messages = decodeMessages(reply.body, queue.brokerName)
       .map((one) =>
@@ -280,7 +288,6 @@ export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
   async #backOff(error: unknown): Promise<void> {
     const { signal } = this.#end;
     if (signal.aborted) return;
-    this.#filterWarning.note(error);
     this.#reportError(error);
     const { runtime, routes } = this.#session;
     await sleep(runtime.clock, pauseMsAfter(error), signal).catch(() => undefined);

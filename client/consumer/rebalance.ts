@@ -25,8 +25,6 @@ export interface RebalancerParts {
   readonly isBroadcasting: boolean;
   /** After this signal is aborted, the rebalancer starts no more rebalances or queue consumers. */
   readonly signal: AbortSignal;
-  /** Receives the errors that prevent this member from computing its share of the queues. */
-  readonly onError: (error: unknown) => void;
   readonly startQueue: (subscription: Subscription, queue: MessageQueue) => QueueConsumer;
 }
 
@@ -62,14 +60,12 @@ export class Rebalancer {
   }
 
   async #runWhileRequested(): Promise<void> {
-    const { onError, signal, subscriptions } = this.#parts;
+    const { signal, subscriptions } = this.#parts;
     while (this.#isRequested && !signal.aborted) {
       this.#isRequested = false;
       for (const subscription of subscriptions) {
         // If the brokers of a topic do not answer, this member keeps its queues of the topic.
-        const finding = this.#findShare(subscription.topic);
-        void finding.catch(onError);
-        const queues = await unlessRefused(finding);
+        const queues = await unlessRefused(this.#findShare(subscription.topic));
         if (queues !== undefined) this.#assign(subscription, queues);
       }
     }
@@ -82,13 +78,25 @@ export class Rebalancer {
     if (route === undefined) return undefined;
     const queues = subscribeQueues(route);
     if (isBroadcasting) return queues;
-    const members = await this.#listMembers(route);
+    let members = await this.#listMembers(route);
     if (!members.includes(session.clientId)) {
       // The brokers do not know this member (yet), so register with a heartbeat and ask again.
       await session.heartbeat();
-      return averageShare(queues, await this.#listMembers(route), session.clientId);
+      members = await this.#listMembers(route);
     }
+    this.#noteMembers(topic, members);
     return averageShare(queues, members, session.clientId);
+  }
+
+  /** A broker accepts the heartbeat for a group that it may not create, and then ignores it. */
+  #noteMembers(topic: string, members: readonly string[]): void {
+    const { group, session } = this.#parts;
+    const key = `members of ${topic}`;
+    if (members.length > 0) session.problems.clear(key);
+    else if (!session.problems.hasFailures) {
+      const detail = `Cannot join "${group}": a broker of "${topic}" lists no member after a heartbeat`;
+      session.problems.raise('GroupMissing', { key, detail });
+    }
   }
 
   /** Returns the client ids of the group's members, or an empty list if the broker refuses. */

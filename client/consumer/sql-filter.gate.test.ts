@@ -64,5 +64,9 @@ test('a filter that is refused after the start is logged, but not at each try', 
     await world.createTopic('later');
     await world.cluster.sleep(30_000);
     expect(errors.length).toBeGreaterThan(1);
-    expect(world.warnings).toEqual(['A broker refuses the filter, so its messages are not read']);
+    expect(world.warnings).toEqual([
+      'No broker has the topic',
+      'A broker refuses the filter, so its messages are not read',
+      'A problem of the client has ended',
+    ]);
   }));

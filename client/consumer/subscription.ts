@@ -1,6 +1,8 @@
 /** A subscription selects messages of a topic: all of them, by tag, or by their properties. */
+
 import type { SubscriptionData } from '../../protocol/bodies/mod.ts';
 import { Failure, javaHash, splitTagExpression } from '../../protocol/mod.ts';
+import { is, type Rule, required } from '../session/option-rules.ts';
 
 /**
  * `'*'` for all messages, tags such as `'TagA || TagB'`, or an SQL92 expression about properties
@@ -20,6 +22,17 @@ export interface Subscription {
   /** Brokers compare versions to find the newer one of two subscriptions. */
   readonly version: number;
 }
+
+export const START_RULE: Rule = {
+  expected: '"first" or "last", or a Date',
+  accepts: (value) =>
+    value === 'first' || value === 'last' || (value instanceof Date && value.getTime() >= 0),
+};
+
+export const SUBSCRIPTIONS_RULE = required({
+  expected: 'topics with their filters, such as { orders: "*" }',
+  accepts: (value) => is.object.accepts(value) && Object.keys(value as object).length > 0,
+});
 
 export function subscriptionOf(topic: string, filter: unknown, version: number): Subscription {
   if (typeof filter === 'string') return tagSubscription(topic, filter, version);

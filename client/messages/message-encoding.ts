@@ -13,6 +13,7 @@ import {
   type UniqueKeys,
 } from '../../protocol/mod.ts';
 import type { OutgoingMessage } from './message.ts';
+import { requireMessage } from './message-check.ts';
 
 export const BODY_BYTES_MAX = 4_194_304;
 const separators = [NAME_SEPARATOR, PROPERTY_SEPARATOR].map((code) => String.fromCharCode(code));
@@ -39,6 +40,7 @@ export function encodeMessage(
   message: OutgoingMessage,
   { keys: uniqueKeys, isIdempotent }: EncodingOptions,
 ): EncodedMessage {
+  requireMessage(message);
   const { topic, tags, waitForStore = true } = message;
   requireTopicName(topic);
   if (message.messageId !== undefined) requireMessageId(topic, message.messageId);

@@ -1,5 +1,5 @@
 /** Where a producer can send: the routes of its topics, their queues, and the brokers to avoid. */
-import { AUTO_CREATE_TOPIC, Failure, MASTER_ID } from '../../protocol/mod.ts';
+import { Failure, MASTER_ID } from '../../protocol/mod.ts';
 import type { MessageQueue } from '../messages/message.ts';
 import {
   findGroupWithoutMaster,
@@ -55,7 +55,7 @@ export class Destinations {
 
   async #predict(topic: string): Promise<TopicRoute> {
     const { routes } = this.#session;
-    const model = await this.#session.nameServers.findRoute(AUTO_CREATE_TOPIC);
+    const model = await this.#session.findModelRoute(topic);
     if (model === undefined) {
       throw new Failure('TopicNotFound', `Cannot send to "${topic}": no broker has the topic`);
     }

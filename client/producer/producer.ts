@@ -7,13 +7,24 @@ import type {
   ReceivedReply,
   SendResult,
 } from '../messages/message.ts';
-import { type ClientOptions, type StartArguments, withRuntime } from '../session/options.ts';
+import { is, type RulesOf } from '../session/option-rules.ts';
+import {
+  CLIENT_RULES,
+  type ClientOptions,
+  type StartArguments,
+  withRuntime,
+} from '../session/options.ts';
 import { Session } from '../session/session.ts';
 import { AutoBatch } from './auto-batch.ts';
 import { Requests } from './requests.ts';
 import { startersOf } from './send-kinds.ts';
 import { SendLine } from './send-line.ts';
-import { type SenderOptions, type SendOptions, sendSettingsOf } from './send-options.ts';
+import {
+  SENDER_RULES,
+  type SenderOptions,
+  type SendOptions,
+  sendSettingsOf,
+} from './send-options.ts';
 import type { Sender } from './sender.ts';
 
 const { RECALL_MESSAGE } = brokerRequests;
@@ -32,6 +43,13 @@ export interface ProducerOptions extends ClientOptions, Partial<SenderOptions> {
    */
   readonly autoBatch?: boolean;
 }
+
+const PRODUCER_RULES: RulesOf<ProducerOptions> = {
+  ...CLIENT_RULES,
+  ...SENDER_RULES,
+  idempotent: is.flag,
+  autoBatch: is.flag,
+};
 
 /** Sends messages and requests. */
 export class Producer implements AsyncDisposable {
@@ -68,7 +86,7 @@ export class Producer implements AsyncDisposable {
   static start(options: ProducerOptions): Producer;
   static start(runtime: Runtime, options: ProducerOptions): Producer;
   static start(...given: StartArguments<ProducerOptions>): Producer {
-    return new Producer(...withRuntime(given));
+    return new Producer(...withRuntime(given, PRODUCER_RULES));
   }
 
   /** The id by which brokers and tools know this client. */

@@ -1,6 +1,8 @@
 /** The options of sends: those of every kind of producer, and those of one call. */
+
 import { CODECS, Failure } from '../../protocol/mod.ts';
 import type { MessageQueue } from '../messages/message.ts';
+import { is, type RulesOf } from '../session/option-rules.ts';
 
 const SEND_TIMEOUT_MS = 3000;
 /** Enough for the election of a master after the old one has gone silent. */
@@ -23,6 +25,15 @@ export interface SenderOptions {
   /** How bodies of 4 KiB or more are compressed; `zlib` if absent. `sendBatch` compresses nothing. */
   readonly compression?: 'zlib' | 'zstd' | 'none';
 }
+
+export const SENDER_RULES: RulesOf<SenderOptions> = {
+  group: is.text,
+  sendTimeoutMs: is.duration,
+  triesMax: is.numberFrom(1),
+  runningSendsMax: is.checkedLater,
+  runningBytesMax: is.checkedLater,
+  compression: is.checkedLater,
+};
 
 export interface SendOptions {
   /** Overrides `sendTimeoutMs`. For `request`, it includes the wait for the reply. */

@@ -80,8 +80,8 @@ export function batchPayloadOf(
   const [first] = messages;
   if (first === undefined) throw new Failure('IllegalMessage', 'Cannot send a batch of nothing');
   const items = messages.map((message) => {
-    requireSameBatch(first, message);
     const { body, messageId, properties } = encodeMessage(message, options);
+    requireSameBatch(first, message);
     return { flag: message.flag ?? 0, body, messageId, properties };
   });
   const whole = {

@@ -22,6 +22,7 @@ import {
 } from '../../runtime/mod.ts';
 import { consoleLog, nodeRuntimeWith } from '../../runtime/node/mod.ts';
 import type { OpenTelemetry } from '../messages/tracing.ts';
+import { is, type Rules, type RulesOf, required, requireOptions } from './option-rules.ts';
 
 export interface ClientOptions {
   /** `host:port;host:port`, or a list. Some of them may be down. */
@@ -51,6 +52,43 @@ export interface ClientOptions {
   readonly tracing?: OpenTelemetry | undefined;
 }
 
+const TLS_RULES: RulesOf<TlsOptions> = {
+  trusted: is.pem,
+  certificate: is.pem,
+  key: is.pem,
+  certificateFile: is.text,
+  keyFile: is.text,
+  keyPassword: is.text,
+  serverName: is.text,
+  verifiesServer: is.flag,
+  fallback: is.flag,
+};
+
+const CREDENTIAL_RULES: RulesOf<ClientCredentials> = {
+  accessKey: required(is.text),
+  secretKey: is.text,
+  securityToken: is.text,
+  tokenFile: is.text,
+  person: is.text,
+};
+
+export const CLIENT_RULES: RulesOf<ClientOptions> = {
+  nameServers: required({
+    expected: '"host:port", or a list of addresses',
+    accepts: (value) => typeof value === 'string' || Array.isArray(value),
+  }),
+  host: is.text,
+  instanceName: is.text,
+  label: is.text,
+  tls: is.objectOf(TLS_RULES),
+  credentials: is.objectOf(CREDENTIAL_RULES),
+  requestTimeoutMs: is.duration,
+  routePollMs: is.duration,
+  heartbeatMs: is.duration,
+  log: is.object,
+  tracing: is.object,
+};
+
 export function clientIdOf(host: string, instanceName: string, label: string | undefined): string {
   if (label === undefined) return `${host}@${instanceName}`;
   if (/^[\w.-]{1,64}$/.test(label)) return `${host}@${instanceName}@${label}`;
@@ -74,12 +112,18 @@ export function nameServerList({ nameServers }: Pick<ClientOptions, 'nameServers
 
 export type StartArguments<T> = readonly [options: T] | readonly [runtime: Runtime, options: T];
 
+/** Throws a `Failure` if the options break the `rules`. */
 export function withRuntime<T extends { readonly log?: Log }>(
   given: StartArguments<T>,
+  rules?: Rules,
 ): readonly [Runtime, T] {
-  if (given.length === 2) return given;
-  const [options] = given;
-  return [nodeRuntimeWith(options.log ?? consoleLog()), options];
+  const options = given.length === 2 ? given[1] : given[0];
+  const ignored = rules === undefined ? [] : requireOptions(options, rules);
+  const runtime = given.length === 2 ? given[0] : nodeRuntimeWith(options.log ?? consoleLog());
+  if (ignored.length > 0) {
+    runtime.log.warn('This kind of client ignores these options', { ignored });
+  }
+  return [runtime, options];
 }
 
 /** Returns a `Runtime` whose clients always connect with TLS, whatever their options say. */

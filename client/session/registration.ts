@@ -29,6 +29,11 @@ export class Registration {
   /** Rejects only if a broker refuses the user. Unreachable servers are tried at the next check. */
   async start(): Promise<void> {
     await this.#look();
+    const session = this.#session;
+    // Reports a missing topic now, and not only at the first send.
+    for (const topic of this.#topics) {
+      if (!session.routes.peek(topic)) void unlessRefused(session.findModelRoute(topic));
+    }
     this.#keepLooking();
   }
 

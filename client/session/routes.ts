@@ -6,10 +6,16 @@
  * Bound: the number of topics that the application uses.
  */
 
-import { KeptRoutes, NameServerClient } from '../../network/remoting/mod.ts';
-import { type Clock, sleep, type Timer } from '../../runtime/mod.ts';
+import {
+  KeptRoutes,
+  NameServerClient,
+  type RemotingClient,
+  type RouteLookup,
+} from '../../network/remoting/mod.ts';
+import { type Clock, type Random, sleep, type Timer } from '../../runtime/mod.ts';
 import { findMaster, groupsThatLostMaster, routeOf, type TopicRoute } from './route.ts';
 import { unlessRefused } from './unless-refused.ts';
+import type { Watch } from './watch.ts';
 
 /** The first pause between lookups while something is missing, and the factor by which it grows. */
 const FIRST_PAUSE_MS = 200;
@@ -109,6 +115,24 @@ export class Routes {
 
 /** The name servers of a cluster, with routes in the form that this library uses. */
 export class NameServers extends NameServerClient {
+  readonly #watch: Watch | undefined;
+
+  constructor(
+    remoting: RemotingClient,
+    random: Random,
+    addresses: readonly string[],
+    watch?: Watch,
+  ) {
+    super(remoting, random, addresses);
+    this.#watch = watch;
+  }
+
+  override lookUpRoute(topic: string, signal?: AbortSignal): Promise<RouteLookup> {
+    const lookup = super.lookUpRoute(topic, signal);
+    this.#watch?.observeLookup(topic, lookup);
+    return lookup;
+  }
+
   /** Undefined if no broker has the topic. */
   async findRoute(topic: string, signal?: AbortSignal): Promise<TopicRoute | undefined> {
     const data = await this.findRouteData(topic, signal);

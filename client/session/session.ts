@@ -16,12 +16,13 @@ import {
 import { type HeartbeatData, heartbeatData } from '../../protocol/bodies/mod.ts';
 import {
   ANSWER_FLAG,
+  AUTO_CREATE_TOPIC,
   brokerRequests,
   type Command,
-  JAVA,
   MASTER_ID,
   NO_BODY,
   NO_FIELDS,
+  NODE_JS,
   ONEWAY_FLAG,
   parseIp,
   responseCodes,
@@ -33,17 +34,26 @@ import { NetworkError, type Runtime, type Timer } from '../../runtime/mod.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import { type Stamp, Tracing } from '../messages/tracing.ts';
 import { type ClientOptions, clientIdOf, nameServerList } from './options.ts';
+import { type ClientProblem, Problems } from './problems.ts';
+import type { TopicRoute } from './route.ts';
 import { NameServers, Routes } from './routes.ts';
+import { unlessRefused } from './unless-refused.ts';
+import { type Role, Watch } from './watch.ts';
 
 const POLL_MS = 30_000;
 const HEARTBEAT_MS = 30_000;
 const REQUEST_TIMEOUT_MS = 3000;
 /** Timeout of the probe that checks whether a broker is running. */
 const ANSWER_TIMEOUT_MS = 1000;
+/** A producer that has asked no name server after this time does so, to learn whether it can. */
+const IDLE_MS = 1000;
 
 export type Membership = Pick<HeartbeatData, 'producerDataSet' | 'consumerDataSet'>;
 
 export interface SessionParts {
+  /** By default `producer` if there is a membership. Without a role, the client is a tool: it reports nothing. */
+  readonly role?: Role;
+  readonly onProblem?: ((problem: ClientProblem) => void) | undefined;
   /** Absent if the client is in no group. */
   readonly membership?: () => Membership;
   /**
@@ -61,8 +71,10 @@ export class Session {
   readonly routes: Routes;
   readonly uniqueKeys: UniqueKeys;
   readonly tracing: Tracing | undefined;
+  readonly problems: Problems;
+  readonly #watch: Watch | undefined;
   readonly #parts: SessionParts;
-  readonly #heartbeats: Timer | undefined;
+  readonly #timers: Timer[] = [];
   /** The connections on which a broker has accepted a heartbeat. */
   readonly #greeted = new WeakSet<ClientConnection>();
   /** For each address, the pending first heartbeat, which other requests wait for. */
@@ -76,7 +88,12 @@ export class Session {
     this.#parts = parts;
     this.clientId = clientIdOf(host, instanceName, options.label);
     this.tracing = options.tracing && new Tracing(options.tracing, this.clientId);
+    const role = roleOf(parts);
+    this.problems = new Problems(runtime, { clientId: this.clientId }, parts.onProblem);
+    this.#watch = role && new Watch(this.problems, role, () => this.routes.all());
     this.remoting = new RemotingClient(signing(runtime, options.credentials), {
+      observer: this.#watch,
+      language: role && NODE_JS,
       callTimeoutMs: requestTimeoutMs,
       tls: options.tls && clientTls(options.tls, runtime),
       onRequest: (command, connection) => {
@@ -85,13 +102,17 @@ export class Session {
         connection.send(answer === false ? notSupported(command) : answered(command, answer));
       },
     });
-    this.nameServers = new NameServers(this.remoting, runtime.random, addresses);
+    this.nameServers = new NameServers(this.remoting, runtime.random, addresses, this.#watch);
     this.routes = new Routes(runtime.clock, this.nameServers, options.routePollMs ?? POLL_MS);
     this.uniqueKeys = uniqueKeys(runtime, parseIp(host));
-    if (parts.membership === undefined) return;
-    this.#heartbeats = runtime.clock.every(options.heartbeatMs ?? HEARTBEAT_MS, () => {
-      void this.heartbeat();
-    });
+    if (parts.membership !== undefined) this.#startTimers(options, role);
+  }
+
+  /** The route from which brokers create the missing `topic` at its first message, if they do. */
+  async findModelRoute(topic: string): Promise<TopicRoute | undefined> {
+    const model = await this.nameServers.findRoute(AUTO_CREATE_TOPIC);
+    if (model === undefined) this.#watch?.noteMissing(topic);
+    return model;
   }
 
   /** Sends a heartbeat to every broker in use. Unreachable brokers are skipped until the next time. */
@@ -166,6 +187,7 @@ export class Session {
   }
 
   async leave(leaving: { readonly producerGroup?: string; readonly consumerGroup?: string }) {
+    this.problems.close();
     const header = { clientID: this.clientId, ...leaving };
     const connected = new Set(this.remoting.connected);
     const calls = [...this.#brokers(true)]
@@ -180,9 +202,25 @@ export class Session {
   }
 
   async close(): Promise<void> {
-    this.#heartbeats?.cancel();
+    for (const timer of this.#timers) timer.cancel();
+    this.problems.close();
     this.routes.close();
     await this.remoting.close();
+  }
+
+  #startTimers({ heartbeatMs = HEARTBEAT_MS }: ClientOptions, role: Role | undefined): void {
+    const { clock } = this.runtime;
+    const beat = (): void => {
+      void this.heartbeat();
+      this.#tryNameServers();
+    };
+    this.#timers.push(clock.every(heartbeatMs, beat));
+    if (role === 'producer') this.#timers.push(clock.after(IDLE_MS, () => this.#tryNameServers()));
+  }
+
+  #tryNameServers(): void {
+    if (this.#watch?.hasFoundNameServer !== false) return;
+    void unlessRefused(this.nameServers.findRoute(AUTO_CREATE_TOPIC));
   }
 
   #heartbeatData() {
@@ -212,6 +250,10 @@ export class Session {
   }
 }
 
+function roleOf({ membership, role }: SessionParts): Role | undefined {
+  return role ?? (membership && 'producer');
+}
+
 function notSupported(command: Command): Command {
   const remark = ` request type ${command.code} not supported`;
   const code = responseCodes.REQUEST_CODE_NOT_SUPPORTED;
@@ -226,7 +268,7 @@ function answered({ opaque, serialization }: Command, body: Buffer): Command {
     serialization,
     flag: ANSWER_FLAG,
     version: VERSION,
-    language: JAVA,
+    language: NODE_JS,
     fields: NO_FIELDS,
     body,
   };

@@ -8,6 +8,7 @@ import {
   type UniqueKeys,
 } from '../../protocol/mod.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
+import { requireMessage } from '../messages/message-check.ts';
 import { payloadOf, type SendPayload } from '../producer/send-payload.ts';
 
 const NO_DELAY = 'a transaction cannot have a delay';
@@ -31,6 +32,7 @@ export function halfPayloadOf(
   { group, topics }: { readonly group: string; readonly topics: readonly string[] },
   keys: UniqueKeys,
 ): SendPayload {
+  if (!Array.isArray(message)) requireMessage(message);
   const problem = findProblem(message, topics);
   if (problem !== undefined) {
     throw new Failure('IllegalMessage', `Cannot begin a transaction: ${problem}`);

@@ -11,11 +11,22 @@ import type { Runtime } from '../../runtime/mod.ts';
 import type { MessageQueue, OutgoingMessage, SendResult } from '../messages/message.ts';
 import { UnconfirmedSend } from '../messages/unconfirmed-send.ts';
 import { SendLine } from '../producer/send-line.ts';
-import { type SenderOptions, type SendOptions, sendSettingsOf } from '../producer/send-options.ts';
+import {
+  SENDER_RULES,
+  type SenderOptions,
+  type SendOptions,
+  sendSettingsOf,
+} from '../producer/send-options.ts';
 import type { SendPayload } from '../producer/send-payload.ts';
 import type { Ticket } from '../producer/send-room.ts';
 import { type StartOptions, started } from '../session/abortable.ts';
-import { type ClientOptions, type StartArguments, withRuntime } from '../session/options.ts';
+import { is, type RulesOf } from '../session/option-rules.ts';
+import {
+  CLIENT_RULES,
+  type ClientOptions,
+  type StartArguments,
+  withRuntime,
+} from '../session/options.ts';
 import { Registration } from '../session/registration.ts';
 import { Session } from '../session/session.ts';
 import { type CheckOptions, Checks } from './checks.ts';
@@ -27,6 +38,15 @@ export interface TransactionProducerOptions<D extends Decision = Decision>
     StartOptions,
     CheckOptions<D>,
     SenderOptions {}
+
+const TRANSACTION_RULES: RulesOf<TransactionProducerOptions> = {
+  ...CLIENT_RULES,
+  ...SENDER_RULES,
+  signal: is.object,
+  topics: is.checkedLater,
+  checker: is.checkedLater,
+  checkTimeoutMs: is.duration,
+};
 
 /**
  * A function that does the application's work. It must record the work, so that a checker can find it
@@ -108,7 +128,7 @@ export class TransactionProducer implements AsyncDisposable {
   static async start(
     ...given: StartArguments<TransactionProducerOptions>
   ): Promise<TransactionProducer> {
-    const producer = new TransactionProducer(...withRuntime(given));
+    const producer = new TransactionProducer(...withRuntime(given, TRANSACTION_RULES));
     return started(producer, producer.#options, () => producer.#registration.start());
   }
 

@@ -3,7 +3,7 @@
  * reported with its line before anything runs. Works on the raw manifest, even if that has other
  * problems. Pure.
  */
-import { findNearest } from '../../runtime/config/mod.ts';
+import { findNearest } from '../../runtime/mod.ts';
 import type { ReservedKeys } from '../fields/role-config.ts';
 import { reservedBrokerKeys } from '../kinds/broker-set-rules.ts';
 import { reservedControllerKeys } from '../kinds/controller.ts';

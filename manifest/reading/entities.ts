@@ -2,8 +2,7 @@
  * Reads Topic, ConsumerGroup, User and Tenant manifests for a cluster without an operator, and the
  * Secrets with their passwords. No message quotes a value of a Secret.
  */
-import { findNearest } from '../../runtime/config/mod.ts';
-import { decodeFile, isMisread, NOT_UTF8 } from '../../runtime/mod.ts';
+import { decodeFile, findNearest, isMisread, NOT_UTF8 } from '../../runtime/mod.ts';
 import { type ConsumerGroup, consumerGroupName } from '../kinds/consumer-group.ts';
 import { kinds } from '../kinds/kinds.ts';
 import { type Tenant, tenantName } from '../kinds/tenant.ts';

@@ -3,7 +3,7 @@
  * its components. The result has all defaults. Fields that would have no effect are refused.
  */
 import { type Document, isMap } from 'yaml';
-import { findNearest } from '../../runtime/config/mod.ts';
+import { findNearest } from '../../runtime/mod.ts';
 import type { Reference } from '../fields/references.ts';
 import type { BrokerSet } from '../kinds/broker-set.ts';
 import { childrenOf } from '../kinds/cluster-children.ts';

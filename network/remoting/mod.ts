@@ -47,6 +47,7 @@ export {
   STORED_UNSAFELY,
 } from './remote-refusal.ts';
 export {
+  type CallObserver,
   type CallOptions,
   RemotingClient,
   type RemotingClientOptions,

@@ -69,7 +69,7 @@ export class NameServerClient {
       try {
         return { address, reply: await this.#askOne(address, row, request) };
       } catch (error) {
-        if (!(error instanceof NetworkError || isStarting(error))) throw error;
+        if (!(error instanceof NetworkError || isUnable(error))) throw error;
         this.#leave(index);
         if (tries === addresses.length) throw error;
       }
@@ -167,7 +167,9 @@ function isBetter(one: RouteLookup, other: RouteLookup): boolean {
   return (rankOf(one) - rankOf(other) || sizeOf(one) - sizeOf(other)) > 0;
 }
 
-/** Whether a name server refused a route request because it is starting (`needWaitForService`). */
-function isStarting(error: unknown): boolean {
-  return error instanceof RemoteRefusal && error.remark.includes('name server not ready');
+/** Whether the server refused because it is starting (`needWaitForService`), or is no name server. */
+function isUnable(error: unknown): boolean {
+  if (!(error instanceof RemoteRefusal)) return false;
+  const isOtherServer = error.code === responseCodes.REQUEST_CODE_NOT_SUPPORTED;
+  return isOtherServer || error.remark.includes('name server not ready');
 }

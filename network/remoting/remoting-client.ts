@@ -59,6 +59,16 @@ export interface RemotingClientOptions {
   /** Large answers stay unread while this returns false. It needs `sharedLimits`. */
   readonly mayRead?: (frameBytes: number) => boolean;
   readonly tls?: ClientTls | undefined;
+  /** The language that `request` and `notify` name; `JAVA` if absent. */
+  readonly language?: number | undefined;
+  readonly observer?: CallObserver | undefined;
+}
+
+/** Hears how each `request` ends, and of each failed `connect`. It must not throw. */
+export interface CallObserver {
+  /** The answer has a code that the caller accepts, unless `refusal` is given. */
+  onAnswer(address: string, request: Outgoing, refusal?: RemoteRefusal): void;
+  onFailure(address: string, error: NetworkError): void;
 }
 
 export interface CallOptions {
@@ -159,12 +169,16 @@ export class RemotingClient implements AsyncDisposable {
   /** Sends a oneway request. Resolves when the request has left the connection's queue. */
   async notify(address: string | Address, request: Outgoing): Promise<void> {
     const connection = await this.connect(address);
-    connection.notify(request);
+    const { language } = this.#options;
+    connection.notify(language === undefined ? request : { ...request, language });
     await connection.queueEnd;
   }
 
   connect(address: string | Address): Promise<ClientConnection> {
-    return this.#connect(address, this.#options.connectTimeoutMs);
+    const connecting = this.#connect(address, this.#options.connectTimeoutMs);
+    const isOpen = this.#connections.get(shown(address))?.closed === false;
+    if (!isOpen) connecting.catch((error: unknown) => this.#noteFailure(address, error));
+    return connecting;
   }
 
   async request<Q, A>(
@@ -188,13 +202,24 @@ export class RemotingClient implements AsyncDisposable {
       remark,
       body,
       isUrgent,
+      language: this.#options.language,
       serialization: binary ? 'ROCKETMQ' : 'JSON',
     };
-    const command = await this.call(address, outgoing, limits);
+    const { observer } = this.#options;
+    let command: Command;
+    try {
+      command = await this.call(address, outgoing, limits);
+    } catch (error) {
+      this.#noteFailure(address, error);
+      throw error;
+    }
     if (command.code !== 0 && !outcomes.includes(command.code)) {
       const shownWhat = what ?? `get request ${row.code} done`;
-      throw new RemoteRefusal(`${shownWhat} at ${shown(address)}`, command);
+      const refusal = new RemoteRefusal(`${shownWhat} at ${shown(address)}`, command);
+      observer?.onAnswer(shown(address), outgoing, refusal);
+      throw refusal;
     }
+    observer?.onAnswer(shown(address), outgoing);
     return {
       code: command.code,
       remark: command.remark ?? '',
@@ -247,6 +272,10 @@ export class RemotingClient implements AsyncDisposable {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
+  }
+
+  #noteFailure(address: string | Address, error: unknown): void {
+    if (error instanceof NetworkError) this.#options.observer?.onFailure(shown(address), error);
   }
 
   #all(): ClientConnection[] {
@@ -353,7 +382,9 @@ export class RemotingClient implements AsyncDisposable {
       onRequest: (command, connection) => this.#options.onRequest?.(command, connection),
       onMalformed: (connection, reason) => {
         const { facts } = connection;
-        this.#runtime.log.warn('Closed a connection: malformed frame', { ...facts, reason });
+        // A port of another protocol does this at each try. An observer hears of the failed calls.
+        const level = this.#options.observer === undefined ? 'warn' : 'info';
+        this.#runtime.log[level]('Closed a connection: malformed frame', { ...facts, reason });
       },
       onEnd: (connection) => {
         this.#former.delete(connection);

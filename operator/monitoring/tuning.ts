@@ -4,7 +4,7 @@
  */
 
 import type { AlertTuning, AlertTunings } from '../../manifest/mod.ts';
-import { findNearest } from '../../runtime/config/mod.ts';
+import { findNearest } from '../../runtime/mod.ts';
 import { type AlertRule, alertsIn, type RuleGroup, type Threshold } from './rule.ts';
 import { clusterRules, operatorRules } from './tables.ts';
 

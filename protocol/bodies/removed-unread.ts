@@ -1,5 +1,14 @@
 /** Only in Gantry: the counts of messages that a broker removed while a group still waited for them. */
-import { type BodyOf, body, listOf, numberTableOf, tableOf, text, whole } from '../codecs/body.ts';
+import {
+  type BodyOf,
+  body,
+  listOf,
+  maybe,
+  numberTableOf,
+  tableOf,
+  text,
+  whole,
+} from '../codecs/body.ts';
 
 /** The causes of a removal, each with the words that follow "were removed". */
 export const removalCauses = {
@@ -21,6 +30,8 @@ export const removedUnread = body({
   cause: text,
   count: whole,
   lastMs: whole,
+  /** The part of `count` that a popping member of the group has been told. */
+  told: maybe(whole),
 });
 export type RemovedUnread = BodyOf<typeof removedUnread>;
 

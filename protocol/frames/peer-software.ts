@@ -26,8 +26,10 @@ export type LanguageName = (typeof names)[number];
 
 const codes: ReadonlyMap<string, number> = new Map(names.map((name, code) => [name, code]));
 
-/** The default language. Gantry always sends `JAVA`, because some clients know no other value. */
+/** The default language. Gantry's servers send it, because some clients know no other value. */
 export const JAVA = 0;
+/** Among remoting clients, only Gantry's producers and consumers name this language. */
+export const NODE_JS = 13;
 const OTHER = 7;
 
 export function languageName(code: number): LanguageName {

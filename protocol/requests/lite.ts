@@ -4,7 +4,7 @@ import { flag, group, int, long, optional, text, topic } from '../codecs/fields.
 import { header } from '../codecs/header.ts';
 import { bodyLimits } from '../codecs/limits.ts';
 import { type BrokerRequestTable, changesInHandler, changesNothing } from './handling.ts';
-import { addressed, nothing } from './shared-fields.ts';
+import { addressed, nothing, removedAnswer, removedQuestion } from './shared-fields.ts';
 
 const servedBy = ['broker', 'fast'] as const;
 
@@ -27,6 +27,7 @@ export const liteRequests = {
       attemptId: optional(text),
       /** Only in Gantry: the client has subscribed, and asks whether the broker has lost that state. */
       hasSubscribed: optional(flag),
+      ...removedQuestion,
       ...addressed,
     }),
     response: header({
@@ -36,6 +37,7 @@ export const liteRequests = {
       orderCountInfo: optional(text),
       /** Only in Gantry: the client must send its subscription again. */
       lacksSubscription: optional(flag),
+      ...removedAnswer,
     }),
   },
   LITE_SUBSCRIPTION_CTL: {

@@ -3,7 +3,13 @@ import { flag, group, int, long, optional, text, topic } from '../codecs/fields.
 import { header } from '../codecs/header.ts';
 import { bodyLimits } from '../codecs/limits.ts';
 import { type BrokerRequestTable, changesInHandler, changesNothing } from './handling.ts';
-import { nothing, statedStart, topicAddressed } from './shared-fields.ts';
+import {
+  nothing,
+  removedAnswer,
+  removedQuestion,
+  statedStart,
+  topicAddressed,
+} from './shared-fields.ts';
 
 const popped = header({
   popTime: long,
@@ -15,6 +21,7 @@ const popped = header({
   orderCountInfo: optional(text),
   /** Only in Gantry: the queues whose keys were locked, and not they themselves, as `RETRY QUEUE;…`. */
   keyedInfo: optional(text),
+  ...removedAnswer,
 });
 
 export const popRequests = {
@@ -51,6 +58,7 @@ export const popRequests = {
        * pop may lock keys instead of queues. It then takes at most this many messages.
        */
       keyedMax: optional(int),
+      ...removedQuestion,
       attemptId: optional(text),
       ...topicAddressed,
     }),

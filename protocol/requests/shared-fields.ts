@@ -40,6 +40,11 @@ export const clusterReceipt = header({ clusterVersion: optional(long) });
 /** Only in Gantry: where a new group begins. 0 is the first message; a later time than now is now. */
 export const statedStart = { startMs: optional(long) };
 
+/** Only in Gantry: the pop ends at once if the group has lost messages of which no member has heard. */
+export const removedQuestion = { asksRemoved: optional(flag) };
+/** Only in Gantry: the number of those messages. */
+export const removedAnswer = { removedCount: optional(long) };
+
 /** A broker sends the same heartbeat to name servers and to controllers. */
 export const brokerHeartbeat = header({
   clusterName: text,

@@ -4,10 +4,10 @@
  * or a note names its key, or startup fails with a list of all problems and their locations.
  */
 
+import { findNearest } from '../mod.ts';
 import { ConfigError, PROBLEMS_MAX, type Problem } from './config-error.ts';
 import { readJsonSettings } from './json-settings.ts';
 import { readTolerantly } from './mistakes.ts';
-import { findNearest } from './nearest.ts';
 import {
   type ConfigOf,
   type DefaultInputs,

@@ -22,7 +22,6 @@ export {
 } from './known-elsewhere/small-roles.ts';
 export { type Loaded, loadConfig, type Sources } from './load.ts';
 export { readTolerantly } from './mistakes.ts';
-export { findNearest } from './nearest.ts';
 export {
   addresses,
   bytes,

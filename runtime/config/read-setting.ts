@@ -2,7 +2,7 @@
  * Interprets a key and its value for a role, both for a file at start and for a change while the
  * process runs. Only this module distinguishes options from RocketMQ's other keys.
  */
-import { findNearest } from './nearest.ts';
+import { findNearest } from '../mod.ts';
 import type { Option, Options } from './options.ts';
 import { bareValue, riskOfWords } from './risky-words.ts';
 import type { Missing, Schema } from './schema.ts';

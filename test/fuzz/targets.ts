@@ -154,7 +154,7 @@ export const targets: Readonly<Record<string, Target>> = {
       'runtime/config/load.ts',
       'runtime/config/read-setting.ts',
       'runtime/config/options.ts',
-      'runtime/config/nearest.ts',
+      'runtime/nearest.ts',
     ],
   },
   manifests: {

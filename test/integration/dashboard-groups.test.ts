@@ -144,6 +144,7 @@ test('the offsets of a group in broadcast mode are not moved', async () => {
   await using _consumer = await Consumer.start({
     nameServers,
     ...options,
+    startFrom: 'last',
     onMessage: () => undefined,
   });
   await expect(

@@ -93,7 +93,7 @@ export const FIELDS: Decisions = {
      setZeroIfNotFound boundaryType committed topicSysFlag groupSysFlag isForce jstackEnable
      checkStoreTime acceptStandardJsonOnly __ZONE_NAME __ZONE_MODE clusterName neighboursOf
      allowsReorder isInDoubt followsGroup setFirstIfReading withAges isCopy startMs clusterChange clusterVersion
-     asksOrder asksStale error clusterPlace clusterAskedMs groupsDigest`,
+     asksOrder asksStale asksRemoved error clusterPlace clusterAskedMs groupsDigest`,
     UNSET,
   ),
 };

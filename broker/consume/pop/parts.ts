@@ -19,6 +19,7 @@ import type { Intake } from '../../storing/intake.ts';
 import type { LogTables } from '../../storing/journal/log-tables.ts';
 import type { SubscriptionGroups } from '../../tables/groups/subscription-groups.ts';
 import type { ConsumerOffsets } from '../../tables/offsets/consumer-offsets.ts';
+import type { Losses } from '../../tables/offsets/losses.ts';
 import type { OffsetLimit } from '../../tables/offsets/offset-limit.ts';
 import type { RetryOwners } from '../../tables/offsets/retry-owners.ts';
 import type { Topics } from '../../tables/topics/topics.ts';
@@ -40,6 +41,7 @@ export interface PopParts {
   readonly filters: Pick<MemberFilters, 'note'>;
   readonly consumers: Pick<Consumers, 'findClientId'>;
   readonly offsets: ConsumerOffsets;
+  readonly losses: Pick<Losses, 'takeUntold'>;
   readonly offsetLimit: OffsetLimit;
   readonly retryOwners: RetryOwners;
   readonly diskLimits: DiskLimits;

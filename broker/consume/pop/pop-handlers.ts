@@ -80,7 +80,7 @@ export function popHandlers(
       const search = (start: NewStart | undefined) => {
         const checked = popSearch(pop, request, { userName, starts: start?.offsets });
         if (start !== undefined) firstOffsets.begin(start.topic, header.consumerGroup, start);
-        return poll(pop, request, checked);
+        return findRemoved(pop, header, checked) ?? poll(pop, request, checked);
       };
       return pop.serve(connection, ({ state }) => {
         const isNew = !hasPositions(state, header.topic, header.consumerGroup);
@@ -120,6 +120,18 @@ function findStart(
   const end = config.initPopOffsetByCheckMsgInMem ? 'usualEnd' : Number.POSITIVE_INFINITY;
   const wish = initMode === INIT_MODE_MIN ? 0 : (startMs ?? end);
   return andThen(firstOffsets.findStart(topic, group, wish), (start) => ({ ...start, topic }));
+}
+
+/** An empty answer that tells of removed messages, if there is news and the client has asked for it. */
+function findRemoved(
+  { parts }: PopService,
+  { asksRemoved, consumerGroup, topic }: Request<Table, 'POP_MESSAGE'>['header'],
+  search: Search<PopAnswer>,
+): PopAnswer | undefined {
+  const removedCount = asksRemoved === true ? parts.losses.takeUntold(consumerGroup, topic) : 0;
+  if (removedCount === 0) return undefined;
+  const answer = search.nothing(false);
+  return { ...answer, header: { ...answer.header, removedCount } };
 }
 
 function popSearch(

@@ -9,7 +9,13 @@
  */
 
 import type { Handlers, Request, ServerConnection } from '../../../network/remoting/mod.ts';
-import { type brokerRequests, Failure, followsGoAway, JAVA } from '../../../protocol/mod.ts';
+import {
+  type brokerRequests,
+  Failure,
+  followsGoAway,
+  JAVA,
+  NODE_JS,
+} from '../../../protocol/mod.ts';
 import { BoundedMap, type Clock, sleep } from '../../../runtime/mod.ts';
 import { isRelayed } from '../../clients/client-paths.ts';
 import type { Consumers } from '../../clients/consumers.ts';
@@ -68,6 +74,9 @@ export function withRedirects(
   };
 }
 
+/** Clients in other languages may report the same version, but handle `GO_AWAY` differently. */
+const REDIRECTED: ReadonlySet<number> = new Set([JAVA, NODE_JS]);
+
 class Redirects {
   readonly #parts: RedirectParts;
   readonly #dueFromMs = new WeakMap<ServerConnection, number>();
@@ -83,8 +92,7 @@ class Redirects {
   /** Call it for each heartbeat that was served. Returns the id of a client that should move now. */
   findDue({ command, connection }: Request<Table, 'HEART_BEAT'>): string | undefined {
     const { config } = this.#parts;
-    // Redirect only Java clients. Others may report the same version, but handle `GO_AWAY` differently.
-    if (command.language !== JAVA || !followsGoAway(command)) return undefined;
+    if (!REDIRECTED.has(command.language) || !followsGoAway(command)) return undefined;
     const clientId = this.#findClientId(connection);
     if (clientId === undefined || clientId.length > COUNTED_MAX.idLength) return undefined;
     if (connection.local.port === config.groupListenPort) this.#attempts.delete(clientId);

@@ -132,6 +132,7 @@ export function startPop(
     attemptId: attemptOf(header),
     waitMs: waitMsOf(lite.parts, header),
     hasSubscribed: header.hasSubscribed === true,
+    asksRemoved: header.asksRemoved,
   };
   new LitePop(lite, request, listener).start();
 }
@@ -141,13 +142,15 @@ export function startPop(
  * failover could lose an earlier acknowledgement, and the consumer would get an older message after
  * newer ones.
  */
-export function responseOf({ bytes, counts, invisibleMs, outcome, popMs, records }: Popped) {
+export function responseOf(popped: Popped) {
+  const { bytes, counts, invisibleMs, outcome, popMs, records, removedCount } = popped;
   const header = {
     popTime: popMs,
     invisibleTime: invisibleMs,
     reviveQid: ORDERED_REVIVE_QUEUE,
     orderCountInfo: counts.join(';'),
     lacksSubscription: outcome === 'unknownClient' || undefined,
+    removedCount,
   };
   if (outcome !== 'found') {
     const code = outcome === 'full' ? responseCodes.POLLING_FULL : responseCodes.POLLING_TIMEOUT;

@@ -35,7 +35,12 @@ const POP = {
   bornTime: 6,
   attemptId: 7,
   hasSubscribed: 8,
+  asksRemoved: 9,
 };
+const FLAGS: ReadonlyMap<string | undefined, boolean> = new Map([
+  ['true', true],
+  ['false', false],
+]);
 const IGNORED = ['bname', ...ACCESS_FIELDS];
 const DONE: Outgoing = { code: responseCodes.SUCCESS };
 
@@ -99,14 +104,14 @@ function readPop(fields: NamedFields, scan: HeaderScan, buffer: Buffer) {
   const topic = fields.text(scan, buffer, POP.topic);
   const clientId = fields.text(scan, buffer, POP.clientId);
   const attemptId = fields.text(scan, buffer, POP.attemptId, '');
-  const subscribed = fields.text(scan, buffer, POP.hasSubscribed, 'false');
+  const hasSubscribed = FLAGS.get(fields.text(scan, buffer, POP.hasSubscribed, 'false'));
+  const asksRemoved = FLAGS.get(fields.text(scan, buffer, POP.asksRemoved, 'false'));
   const maxMsgNum = fields.number(scan, buffer, POP.maxMsgNum);
   const invisibleTime = fields.number(scan, buffer, POP.invisibleTime);
   const pollTime = fields.number(scan, buffer, POP.pollTime);
   const bornTime = fields.number(scan, buffer, POP.bornTime, 0);
-  const hasSubscribed = subscribed === 'true';
   if (!consumerGroup || !topic || !clientId || attemptId === undefined) return undefined;
-  if (!hasSubscribed && subscribed !== 'false') return undefined;
+  if (hasSubscribed === undefined || asksRemoved === undefined) return undefined;
   if (maxMsgNum !== (maxMsgNum | 0) || Number.isNaN(invisibleTime + pollTime + bornTime)) {
     return undefined;
   }
@@ -116,6 +121,7 @@ function readPop(fields: NamedFields, scan: HeaderScan, buffer: Buffer) {
     clientId,
     attemptId,
     hasSubscribed,
+    asksRemoved,
     maxMsgNum,
     invisibleTime,
     pollTime,

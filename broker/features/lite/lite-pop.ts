@@ -40,6 +40,7 @@ export interface LitePopRequest {
    * at once with `unknownClient`.
    */
   readonly hasSubscribed: boolean;
+  readonly asksRemoved?: boolean | undefined;
 }
 
 export interface Popped {
@@ -50,6 +51,7 @@ export interface Popped {
   readonly bytes: number;
   /** How often each message was delivered before. */
   readonly counts: readonly number[];
+  readonly removedCount?: number | undefined;
 }
 
 /** Exactly one of these methods is called, once. */
@@ -93,7 +95,12 @@ export class LitePop extends HeldRequest implements WaitingPop {
   }
 
   start(): void {
-    this.#search(this.#check(), NONE);
+    const topic = this.#check();
+    const { asksRemoved, consumerGroup } = this.#request;
+    const { losses } = this.#lite.parts;
+    const removedCount = asksRemoved === true ? losses.takeUntold(consumerGroup, topic.name) : 0;
+    if (removedCount > 0) this.#end('nothing', removedCount);
+    else this.#search(topic, NONE);
   }
 
   attempt(): void {
@@ -333,10 +340,10 @@ export class LitePop extends HeldRequest implements WaitingPop {
     subscriber?.pops.add(this);
   }
 
-  #end(outcome: Popped['outcome']): void {
+  #end(outcome: Popped['outcome'], removedCount?: number): void {
     const popMs = this.#lite.parts.clock.wallMs();
     const { invisibleMs } = this.#request;
-    this.#answer({ outcome, popMs, invisibleMs, records: [], bytes: 0, counts: [] });
+    this.#answer({ outcome, popMs, invisibleMs, records: [], bytes: 0, counts: [], removedCount });
   }
 
   #answer(popped: Popped): void {

@@ -92,13 +92,7 @@ function add(
   options: ReadonlyMap<string, OffsetOption> | undefined,
 ): void {
   const { action, clientId, liteTopicSet, offsetOption, topic } = change;
-  const settings = lite.parts.groups.find(change.group);
-  if (settings?.consumeEnable !== true) {
-    throw new Failure(
-      'IllegalOperation',
-      `Cannot subscribe: group ${change.group} may not consume`,
-    );
-  }
+  const settings = requireConsuming(lite, change.group);
   const isWildcard = groupAttribute(settings, 'lite.sub.wildcard');
   if (isWildcard && action === 'PARTIAL_ADD') {
     throw new Failure(
@@ -114,6 +108,13 @@ function add(
   const member = lite.join(change.group, topic, clientId, connection);
   if (action === 'COMPLETE_ADD') return replaceAll(lite, member, liteTopics);
   for (const one of liteTopics) addOne(lite, member, one, options?.get(one) ?? offsetOption);
+}
+
+function requireConsuming({ parts }: LiteConsumers, group: string) {
+  const settings = parts.groups.find(group);
+  if (settings?.consumeEnable === true) return settings;
+  const reason = settings === undefined ? 'does not exist' : 'may not consume';
+  throw new Failure('IllegalOperation', `Cannot subscribe: group ${group} ${reason}`);
 }
 
 function requireAcceptable(

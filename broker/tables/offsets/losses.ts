@@ -17,6 +17,8 @@ import { Changes } from '../files/changes.ts';
 
 const ENTRIES_MAX = 10_000;
 const RECENT_MAX = 20;
+/** The causes that take messages from a group's topic. */
+const TOLD_CAUSES: readonly RemovalCause[] = ['expired', 'diskFull', 'idleGroup'];
 
 export interface Loss {
   readonly group: string;
@@ -44,12 +46,27 @@ export class Losses {
     if (count === 0) return;
     const { clock, log } = this.#runtime;
     const key = keyOf(loss);
-    const total = (this.#entries.get(key)?.count ?? 0) + count;
+    const former = this.#entries.get(key);
+    const total = (former?.count ?? 0) + count;
     const facts = { group, topic, count, total };
     log.warn(`Messages that a group waited for were removed ${describeCause(cause)}`, facts);
-    this.setEntry(key, { group, topic, cause, count: total, lastMs: clock.wallMs() });
+    this.setEntry(key, { ...former, group, topic, cause, count: total, lastMs: clock.wallMs() });
     const [oldest = key] = this.#entries.keys();
     if (this.#entries.size > ENTRIES_MAX) this.setEntry(oldest, undefined);
+  }
+
+  /** How many messages the group has lost in the topic since the last call. */
+  takeUntold(group: string, topic: string): number {
+    if (this.#entries.size === 0) return 0;
+    let untold = 0;
+    for (const cause of TOLD_CAUSES) {
+      const key = keyOf({ group, topic, cause });
+      const entry = this.#entries.get(key);
+      if (entry === undefined || entry.told === entry.count) continue;
+      untold += entry.count - (entry.told ?? 0);
+      this.setEntry(key, { ...entry, told: entry.count });
+    }
+    return untold;
   }
 
   all(): RemovedUnread[] {

@@ -212,6 +212,7 @@ const OF_GANTRY = new Set([
   'clusterPlace',
   'clusterAskedMs',
   'followsGroup',
+  'asksRemoved',
   'asksStale',
   'error',
   'keyedMax',

@@ -30,7 +30,8 @@ export const defaultConsumers = {
   'gRPC simple': (it) => receiveByGrpc(it, it.brokerNames),
   pull: (it) => Consumer.start(it.runtime, optionsOf(it)),
   'ordered pull': (it) => Consumer.start(it.runtime, { ...optionsOf(it), ordered: true }),
-  broadcast: (it) => Consumer.start(it.runtime, { ...optionsOf(it), assignment: 'all' }),
+  broadcast: (it) =>
+    Consumer.start(it.runtime, { ...optionsOf(it), assignment: 'all', offsets: new Map() }),
   'pull through a proxy': (it) =>
     Consumer.start(it.runtime, { ...optionsOf(it), nameServers: `${it.proxy}:${PORTS.remoting}` }),
   POP: (it) => PopConsumer.start(it.runtime, optionsOf(it)),

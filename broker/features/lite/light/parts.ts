@@ -15,6 +15,7 @@ import type { BrokerRole } from '../../../storing/role.ts';
 import type { RequireShare } from '../../../tables/files/table-limit.ts';
 import type { SubscriptionGroups } from '../../../tables/groups/subscription-groups.ts';
 import type { ConsumerOffsets, KeptCommits } from '../../../tables/offsets/consumer-offsets.ts';
+import type { Losses } from '../../../tables/offsets/losses.ts';
 import type { Topics } from '../../../tables/topics/topics.ts';
 import type { LightReads } from '../../tier/light/light-reads.ts';
 
@@ -34,6 +35,7 @@ export interface LightParts {
   /** The offsets of ordinary topics. Light queue offsets from RocketMQ also land in this table. */
   readonly offsets: ConsumerOffsets;
   readonly lostOffsets: LostOffsets;
+  readonly losses: Pick<Losses, 'takeUntold'>;
   readonly quotas: ReceiveQuotas;
   readonly consumers: Consumers;
   readonly polling: LongPolling;

@@ -1,6 +1,11 @@
 /** Builds a consumer's answer to a request for its state (GET_CONSUMER_RUNNING_INFO). */
-import { consumerRunningInfo, type SubscriptionData } from '../../protocol/bodies/mod.ts';
-import type { MessageQueue } from '../messages/message.ts';
+import {
+  type ConsumerRunningInfo,
+  consumerRunningInfo,
+  type SubscriptionData,
+} from '../../../protocol/bodies/mod.ts';
+import type { MessageQueue } from '../../messages/message.ts';
+import { PROBLEM_KEY, SOFTWARE } from '../../session/software.ts';
 
 /** The state of a queue that is assigned to this consumer. A time of 0 means "never". */
 export interface QueueState {
@@ -22,6 +27,8 @@ export interface ConsumerFacts {
   readonly nameServers: readonly string[];
   readonly subscriptions: readonly SubscriptionData[];
   readonly queues: readonly QueueState[];
+  readonly statusTable: ConsumerRunningInfo['statusTable'];
+  readonly problems: readonly string[];
   readonly pausedTopics: readonly string[];
 }
 
@@ -39,15 +46,16 @@ export function runningInfo(facts: ConsumerFacts): Buffer {
     mqTable: new Map(queues),
     pausedTopics: facts.pausedTopics.length === 0 ? undefined : [...facts.pausedTopics],
     properties: new Map([
+      ['PROP_CLIENT_VERSION', SOFTWARE],
       ['PROP_CONSUMEORDERLY', String(facts.isOrdered)],
       ['PROP_CONSUMER_START_TIMESTAMP', String(facts.startTimestamp)],
       ['PROP_CONSUME_TYPE', facts.consumeType],
       ['PROP_NAMESERVER_ADDR', facts.nameServers.join(';')],
       ['PROP_THREADPOOL_CORE_SIZE', '1'],
     ]),
-    statusTable: new Map(),
+    statusTable: facts.statusTable,
     subscriptionSet: [...facts.subscriptions],
-    userConsumerInfo: new Map(),
+    userConsumerInfo: new Map(facts.problems.map((text, at) => [`${PROBLEM_KEY}${at + 1}`, text])),
   });
 }
 

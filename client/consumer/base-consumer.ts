@@ -62,7 +62,7 @@ export abstract class BaseConsumer implements AsyncDisposable, AsyncIterable<Rec
   }
 
   /**
-   * Pauses these subscribed topics, or all. After this call no handler begins and no loop gets a message,
+   * Pauses these subscribed topics, or all. After this call no handler begins and no loop is woken,
    * until `resume`. The member stays in its group, and keeps its queues, locks and messages.
    */
   pause(topics?: readonly string[]): void {

@@ -1,8 +1,10 @@
 /** Tests that a slow handler holds back only what must wait for it. */
 
 import { expect, test } from 'vitest';
+import { resetOffsets } from '../../protocol/bodies/mod.ts';
+import { clientRequests } from '../../protocol/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { withMessages } from '../../test/fakes/client/topic-t.ts';
+import { type TopicT, withMessages } from '../../test/fakes/client/topic-t.ts';
 import { withClientWorld } from '../../test/fakes/client-world.ts';
 import { Admin, PopConsumer, Producer } from '../mod.ts';
 
@@ -29,6 +31,92 @@ test('a member follows its group while a queue that it has lost is still busy', 
     expect(assigned()).toEqual(['U', 'T']);
     await slow.close();
   }));
+
+/** The first message hangs at its first delivery, and `count` others follow it. */
+async function overtake({ consume, pass, producer }: TopicT, count: number) {
+  const seen = { retries: [] as number[], others: 0 };
+  const start = () =>
+    consume({
+      retriesMax: 0,
+      onMessage: ({ body, reconsumeTimes }) => {
+        if (body.toString() !== 's') return void seen.others++;
+        return seen.retries.push(reconsumeTimes) === 1 ? new Promise(() => undefined) : undefined;
+      },
+    });
+  const first = await start();
+  for (let left = count; left > 0; left -= 500) {
+    await producer.sendBatch(Array.from({ length: 500 }, () => ({ topic: 'T', body: 'x' })));
+  }
+  await pass(60_000);
+  expect(seen).toEqual({ retries: [0], others: count });
+  return { first, seen, start };
+}
+
+test.each([
+  { count: 9500, committed: 0, retries: [0] },
+  { count: 10_000, committed: 10_001, retries: [0, 0] },
+])('after 15 minutes, the offset passes a message that very many have passed: %j', (row) =>
+  withMessages('s', async (world) => {
+    const { seen } = await overtake(world, row.count);
+    await world.pass(13 * 60_000);
+    expect(await world.committed()).toEqual([0]);
+    await world.pass(2 * 60_000);
+    expect([await world.committed(), seen.retries]).toEqual([[row.committed], row.retries]);
+  }),
+);
+
+test.each([
+  { retryQueues: 1, others: 500 },
+  { retryQueues: 0, others: 1000 },
+])('a close repeats what has passed a hanging message only if it must: %j', (row) =>
+  withMessages('s', async (world) => {
+    const { first, seen, start } = await overtake(world, 500);
+    await world.admin.putGroup({ group: 'g', retryQueueNums: row.retryQueues });
+    await first.close();
+    await start();
+    await world.pass(5000);
+    expect(seen).toEqual({ retries: [0, 0], others: row.others });
+  }),
+);
+
+test('a member that can get rid of no message stops pulling', () =>
+  withMessages('', async ({ consume, pass, producer }) => {
+    for (let batch = 0; batch < 6; batch++) {
+      await producer.sendBatch(Array.from({ length: 500 }, () => ({ topic: 'T', body: 'x' })));
+    }
+    let begun = 0;
+    const work = Promise.withResolvers<void>();
+    await consume({ concurrency: Infinity, onMessage: () => (begun++, work.promise) });
+    await pass(10_000);
+    expect(begun).toBe(2048);
+    work.resolve();
+    await pass(1000);
+    expect(begun).toBe(3000);
+  }));
+
+test.each([false, true])("a reset in RocketMQ's old way skips a hanging message (ordered: %s)", (ordered) =>
+  withMessages('sab', async ({ brokers: [{ broker }], committed, consume, pass, runtime }) => {
+    let seen = '';
+    const { clientId } = await consume({
+      ordered,
+      concurrency: 1,
+      onMessage: ({ body }, signal) => {
+        seen += body.toString();
+        return seen === 's' ? sleep(runtime.clock, 600_000, signal) : undefined;
+      },
+    });
+    await pass(1000);
+    const { code, request } = clientRequests.RESET_CONSUMER_CLIENT_OFFSET;
+    const offsetTable = new Map([[{ topic: 'T', brokerName: 'broker-a', queueId: 0 }, 2]]);
+    broker.consumers.findMember('g', clientId)?.connection.notify({
+      code,
+      fields: request.encode({ group: 'g', topic: 'T', timestamp: 0 }),
+      body: resetOffsets.encode({ offsetTable }, 'legacy'),
+    });
+    await pass(6000);
+    expect([seen, await committed()]).toEqual(['sb', [3]]);
+  }),
+);
 
 test('pops go on when a broker group is back in the route, while a handler still runs', () =>
   withClientWorld([], async ({ asAdmin, cluster, createTopic, runtime }) => {

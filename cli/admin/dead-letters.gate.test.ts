@@ -57,6 +57,28 @@ describe('dead letters', () => {
       await expect(unknown).rejects.toThrow('did you mean billing?');
     }));
 
+  test("show the handler's error as harmless text, and lose it when they are sent again", () =>
+    withAdminWorld(1, async (it) => {
+      await it.createTopic('orders');
+      await createGroup(it.terminal(), 'billing', { retries: 5 });
+      await it.send('orders', ['a']);
+      const error = `\u001B[2J\u202Eno\u0001KEYS\u0002${'x'.repeat(40_000)}`;
+      for (const message of await it.stored('orders')) await it.giveUp('billing', message, error);
+      const table = it.terminal();
+      await listDeadLetters(table, 'billing', {});
+      expect(table.printed[1]).toMatch(/ \[2J[ -~]+no KEYS x+…$/);
+      const [letter] = await it.json<{ error: string }[]>((to) =>
+        listDeadLetters(to, 'billing', {}),
+      );
+      expect(letter?.error.length).toBeLessThanOrEqual(512);
+      await send(it.terminal(), { all: true });
+      const stored = await it.stored('orders');
+      expect(stored.map(({ properties }) => properties.has('GANTRY_ERROR'))).toEqual([
+        false,
+        false,
+      ]);
+    }));
+
   test('are sent again one by one, by topic, by time or all, and none twice', () =>
     world(2, async (it) => {
       const [first] = await it.json<MessageForm[]>((to) => listDeadLetters(to, 'billing', {}));

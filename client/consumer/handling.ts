@@ -3,13 +3,13 @@ import { AssertionError, type BackOff, backOffMs, type Runtime, sleep } from '..
 import type { ReceivedMessage } from '../messages/message.ts';
 import { unreadableError, withPlainBody } from '../messages/message-decoding.ts';
 import type { Tracing } from '../messages/tracing.ts';
-import { HandlerPool } from './handler-pool.ts';
+import { HandlerPool } from './handlers/handler-pool.ts';
+import { Pauses } from './handlers/pauses.ts';
+import { withTimeLimit } from './handlers/time-limit.ts';
 import { Inbox } from './inbox.ts';
 import type { MemberOptions, MessageHandler } from './member-options.ts';
-import { Pauses } from './pauses.ts';
 import { Rates } from './status/rates.ts';
 import { StuckMessage } from './stuck-message.ts';
-import { withTimeLimit } from './time-limit.ts';
 
 const RETRIES_MAX = 16;
 const IN_PLACE: BackOff = { firstMs: 1000, maxMs: 30_000 };

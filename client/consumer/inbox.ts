@@ -12,8 +12,8 @@ import type { Clock, Timer } from '../../runtime/mod.ts';
 import type { ReceivedMessage } from '../messages/message.ts';
 import type { OpenSpan } from '../messages/tracing.ts';
 import { abortable } from '../session/abortable.ts';
-import type { Pauses } from './pauses.ts';
-import { timeLimitError } from './time-limit.ts';
+import type { Pauses } from './handlers/pauses.ts';
+import { timeLimitError } from './handlers/time-limit.ts';
 
 /** The error of `offer` if the signal is aborted before a loop has finished the message. */
 export const LEFT = new Error('The message is left to the next consumer');

@@ -26,9 +26,9 @@ import { type ClientOptions, type StartArguments, withRuntime } from '../session
 import { findReplica, subscribeQueues } from '../session/route.ts';
 import { Session } from '../session/session.ts';
 import { unlessRefused } from '../session/unless-refused.ts';
+import { Pauses } from './handlers/pauses.ts';
 import { Inbox, type LoopOptions } from './inbox.ts';
 import { READING_RULES } from './member-options.ts';
-import { Pauses } from './pauses.ts';
 import {
   BATCH_BYTES_MAX,
   BATCH_MESSAGES,

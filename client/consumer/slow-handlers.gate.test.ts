@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { resetOffsets } from '../../protocol/bodies/mod.ts';
-import { clientRequests } from '../../protocol/mod.ts';
+import { clientRequests, ONEWAY_FLAG } from '../../protocol/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
 import { type TopicT, withMessages } from '../../test/fakes/client/topic-t.ts';
 import { withClientWorld } from '../../test/fakes/client-world.ts';
@@ -94,28 +94,33 @@ test('a member that can get rid of no message stops pulling', () =>
     expect(begun).toBe(3000);
   }));
 
-test.each([false, true])("a reset in RocketMQ's old way skips a hanging message (ordered: %s)", (ordered) =>
-  withMessages('sab', async ({ brokers: [{ broker }], committed, consume, pass, runtime }) => {
-    let seen = '';
-    const { clientId } = await consume({
-      ordered,
-      concurrency: 1,
-      onMessage: ({ body }, signal) => {
-        seen += body.toString();
-        return seen === 's' ? sleep(runtime.clock, 600_000, signal) : undefined;
-      },
-    });
-    await pass(1000);
-    const { code, request } = clientRequests.RESET_CONSUMER_CLIENT_OFFSET;
-    const offsetTable = new Map([[{ topic: 'T', brokerName: 'broker-a', queueId: 0 }, 2]]);
-    broker.consumers.findMember('g', clientId)?.connection.notify({
-      code,
-      fields: request.encode({ group: 'g', topic: 'T', timestamp: 0 }),
-      body: resetOffsets.encode({ offsetTable }, 'legacy'),
-    });
-    await pass(6000);
-    expect([seen, await committed()]).toEqual(['sb', [3]]);
-  }),
+test.each([false, true])(
+  "a reset in RocketMQ's old way skips a hanging message (ordered: %s)",
+  (ordered) =>
+    withMessages('sab', async ({ brokers, committed, consume, pass, runtime, tap }) => {
+      let seen = '';
+      await consume({
+        ordered,
+        concurrency: 1,
+        onMessage: ({ body }, signal) => {
+          seen += body.toString();
+          return seen === 's' ? sleep(runtime.clock, 600_000, signal) : undefined;
+        },
+      });
+      await pass(1000);
+      const { code, request } = clientRequests.RESET_CONSUMER_CLIENT_OFFSET;
+      const offsetTable = new Map([[{ topic: 'T', brokerName: 'broker-a', queueId: 0 }, 2]]);
+      const [pull] = tap.sentTo(brokers[0], ['PULL_MESSAGE']);
+      pull?.tell({
+        ...pull,
+        code,
+        flag: ONEWAY_FLAG,
+        fields: request.encode({ group: 'g', topic: 'T', timestamp: 0 }),
+        body: resetOffsets.encode({ offsetTable }, 'legacy'),
+      });
+      await pass(6000);
+      expect([seen, await committed()]).toEqual(['sb', [3]]);
+    }),
 );
 
 test('pops go on when a broker group is back in the route, while a handler still runs', () =>

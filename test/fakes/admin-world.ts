@@ -100,9 +100,13 @@ export class AdminWorld {
   }
 
   /** Hands a message of the first broker back, as a consumer that wants it never again. */
-  async giveUp(group: string, { logOffset, topic }: ReceivedMessage): Promise<void> {
+  async giveUp(
+    group: string,
+    { logOffset, topic }: ReceivedMessage,
+    error?: string,
+  ): Promise<void> {
     await this.#remoting.request(this.broker, brokerRequests.CONSUMER_SEND_MSG_BACK, {
-      header: { offset: logOffset, group, delayLevel: -1, originTopic: topic },
+      header: { offset: logOffset, group, delayLevel: -1, originTopic: topic, error },
     });
   }
 

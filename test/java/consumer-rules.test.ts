@@ -14,7 +14,9 @@ const address = '127.0.131.1:10911';
 const TIMES = { soonMs: 60_000, invisibleMs: 15_000, pauseMs: 35_000 };
 const RULES_AT_ONCE = 7;
 
-test('every kind of consumer keeps its rules with the Java broker', { timeout: 600_000 }, async () => {
+test('every kind of consumer keeps its rules with the Java broker', {
+  timeout: 600_000,
+}, async () => {
   using scratch = new Scratch();
   await using _names = await startJavaNameServer(nameServers, `${scratch.path}/names`);
   const options = { enableLmq: true, enableMultiDispatch: true };

@@ -228,7 +228,8 @@ export const rules: Readonly<Record<string, Rule>> = {
   },
 
   'a paused consumer drops the messages that a reset skips': {
-    holdsFor: (kind, { isGantry }) => kind.sharing === 'queues' || (isGantry && hasDeadLetters(kind)),
+    holdsFor: (kind, { isGantry }) =>
+      kind.sharing === 'queues' || (isGantry && hasDeadLetters(kind)),
     async check(it) {
       const skipped = await it.sendSome('a');
       const client = await it.start(() => (it.begun.length === 1 ? client.pause() : undefined));

@@ -15,7 +15,12 @@ import {
   type Runtime,
 } from '../../../client/mod.ts';
 import { RemotingClient } from '../../../network/remoting/mod.ts';
-import { brokerRequests, deadLetterTopic, formatProperty, PROPERTY } from '../../../protocol/mod.ts';
+import {
+  brokerRequests,
+  deadLetterTopic,
+  formatProperty,
+  PROPERTY,
+} from '../../../protocol/mod.ts';
 import { sleep } from '../../../runtime/mod.ts';
 import { sendHeader } from '../broker-world.ts';
 
@@ -31,7 +36,8 @@ export interface Stage {
   readonly pauseMs: number;
 }
 
-type Options = ConsumerStartOptions & Omit<PopConsumerOptions, 'startFrom'> & { startFrom: 'first' };
+type Options = ConsumerStartOptions &
+  Omit<PopConsumerOptions, 'startFrom'> & { startFrom: 'first' };
 type Client = BaseConsumer | Reader;
 
 export interface Kind {
@@ -71,12 +77,14 @@ export const kinds: Readonly<Record<string, Kind>> = {
     sharing: 'pops',
     isOrdered: true,
     isLite: true,
-    start: (on, it, { topic }) => LiteConsumer.start(on, { ...it, topic, liteTopics: [LITE_TOPIC] }),
+    start: (on, it, { topic }) =>
+      LiteConsumer.start(on, { ...it, topic, liteTopics: [LITE_TOPIC] }),
   },
   reader: {
     sharing: 'none',
     isOrdered: true,
-    start: (on, it, { topic }) => Reader.start(on, { ...it, topic, onMessage: it.onMessage as never }),
+    start: (on, it, { topic }) =>
+      Reader.start(on, { ...it, topic, onMessage: it.onMessage as never }),
   },
 };
 
@@ -138,7 +146,11 @@ export class Scene implements AsyncDisposable {
   }
 
   async send(body: string, topic = this.topic): Promise<void> {
-    await this.#producer.send({ topic, body, liteTopic: this.kind.isLite ? LITE_TOPIC : undefined });
+    await this.#producer.send({
+      topic,
+      body,
+      liteTopic: this.kind.isLite ? LITE_TOPIC : undefined,
+    });
   }
 
   async sendCompressed(body: Buffer, sysFlag: number): Promise<void> {
@@ -196,7 +208,8 @@ export class Scene implements AsyncDisposable {
 
   async deadLetters(): Promise<ReceivedMessage[]> {
     const { address } = this.stage;
-    const [queue] = (await this.#direct.findTopicStatus(address, deadLetterTopic(this.topic))) ?? [];
+    const [queue] =
+      (await this.#direct.findTopicStatus(address, deadLetterTopic(this.topic))) ?? [];
     if (queue === undefined || queue.offsetMax === 0) return [];
     return this.#direct.readMessages(address, queue, { from: 0, to: queue.offsetMax });
   }
@@ -215,7 +228,9 @@ export class Scene implements AsyncDisposable {
     const untilMs = clock.monotonicMs() + this.stage.soonMs + extraMs;
     while (!(await holds())) {
       if (clock.monotonicMs() > untilMs) {
-        throw new Error(`Waited in vain for ${what}; done: ${this.done.join(' ')}; ${this.errors.at(-1)}`);
+        throw new Error(
+          `Waited in vain for ${what}; done: ${this.done.join(' ')}; ${this.errors.at(-1)}`,
+        );
       }
       await this.sleep(100);
     }

@@ -22,6 +22,8 @@ type Name = keyof typeof rows;
 
 export interface TappedRequest extends Command {
   readonly connection: Connection;
+  /** Sends a command to the client, as if its server did. */
+  readonly tell: (command: Command) => void;
 }
 
 /** The answer to a request, or undefined if the server shall get it. */
@@ -77,7 +79,7 @@ export class Tap {
       onClose: (error) => events.onClose(error),
     });
     const pass = (frame: Buffer): void => {
-      const request = { ...decodeCommand(frame), connection };
+      const request = { ...decodeCommand(frame), connection, tell: send };
       const outcome = isResponse(request) ? undefined : this.#note(request);
       if (outcome === undefined) write(frame);
       else answer(request, outcome, { send });

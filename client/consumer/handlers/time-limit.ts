@@ -1,6 +1,6 @@
 /** The option `handlerTimeoutMs`. Without it, a message has no signal and no timer of its own. */
-import { type Clock, offAbort, onAbort } from '../../runtime/mod.ts';
-import type { MessageHandler } from './member-options.ts';
+import { type Clock, offAbort, onAbort } from '../../../runtime/mod.ts';
+import type { MessageHandler } from '../member-options.ts';
 
 /** At the limit the call rejects and the handler's signal is aborted. The handler itself may run on. */
 export function withTimeLimit(

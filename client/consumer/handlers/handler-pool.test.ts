@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { nodeRuntime } from '../../runtime/node/mod.ts';
+import { nodeRuntime } from '../../../runtime/node/mod.ts';
 import { HandlerPool } from './handler-pool.ts';
 import { Pauses } from './pauses.ts';
 

@@ -1,6 +1,6 @@
 /** The topics for which the application has called `pause`. */
-import { Failure } from '../../protocol/mod.ts';
-import { abortable } from '../session/abortable.ts';
+import { Failure } from '../../../protocol/mod.ts';
+import { abortable } from '../../session/abortable.ts';
 
 export class Pauses {
   readonly #subscribed: readonly string[];

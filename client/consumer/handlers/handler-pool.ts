@@ -5,7 +5,7 @@
  *
  * Bound: the callers fetch no more messages while theirs wait here.
  */
-import type { Clock, Timer } from '../../runtime/mod.ts';
+import type { Clock, Timer } from '../../../runtime/mod.ts';
 import type { Pauses } from './pauses.ts';
 
 export interface PoolParts<T> {

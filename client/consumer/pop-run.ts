@@ -81,7 +81,7 @@ export class PopRun implements Hold {
     const ack = () => this.#settle('ack', receipt, () => receipt.ack());
     const bury = (failed: ReceivedMessage, error: unknown) =>
       member.handBack('reject', failed, failed, failedWith(error));
-    if (!wants(subscription, message.tags)) return ack();
+    if (receipt.isEcho || !wants(subscription, message.tags)) return ack();
     if (isOrdered) return (await this.#attemptInPlace(message, bury)) && ack();
     let cause: unknown;
     const outcome = await handling.attempt(message, this, (error) => {

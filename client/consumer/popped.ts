@@ -1,6 +1,7 @@
 /** Reads a broker's answer to a pop: the messages, each with its receipt handle. */
 import {
   findPopHandle,
+  isDeadLetterTopic,
   ORDERED_REVIVE_QUEUE,
   type PopHandle,
   PROPERTY,
@@ -15,6 +16,8 @@ export interface Popped {
   readonly handle: PopHandle;
   /** Set if the broker has locked only the message's key, and not its queue. */
   readonly key?: string | undefined;
+  /** RocketMQ's broker puts a dead letter into its lite topic again. It must not be handled. */
+  readonly isEcho?: boolean;
 }
 
 interface PopAnswer {
@@ -55,7 +58,7 @@ export function readPopped({ topic, brokerName }: Place, { body, header }: PopAn
 }
 
 /** Reads a pop from lite topics. Offsets refer to the lite topic, not to the parent topic. */
-export function readLitePopped({ brokerName }: Place, { body, header }: PopAnswer): Popped[] {
+export function readLitePopped({ brokerName, topic }: Place, { body, header }: PopAnswer): Popped[] {
   const pop = { ...termsOf(brokerName, header), reviveQueueId: ORDERED_REVIVE_QUEUE };
   const counts = entriesOf(header.orderCountInfo);
   return decodeMessages(body, brokerName).map((stored, index) => {
@@ -63,8 +66,9 @@ export function readLitePopped({ brokerName }: Place, { body, header }: PopAnswe
     const liteTopic = stored.properties.get(PROPERTY.LITE_TOPIC) ?? '';
     const reconsumeTimes = counts[index]?.[1] || 0;
     return {
-      message: { ...stored, liteTopic, queueId: 0, queueOffset: offset, reconsumeTimes },
+      message: { ...stored, topic, liteTopic, queueId: 0, queueOffset: offset, reconsumeTimes },
       handle: { ...pop, startOffset: 0, retry: 0, queueId: 0, offset },
+      isEcho: isDeadLetterTopic(stored.topic),
     };
   });
 }

@@ -144,7 +144,7 @@ export class Popping {
   /** Waits for all runs, and gives their unfinished messages back to the broker. */
   async stop(): Promise<void> {
     this.#isStopping = true;
-    await this.#endRuns();
+    // In this order, so that the member's own pop does not take the messages that it gives back.
     await this.#endPops();
     await this.#endRuns();
     for (const timer of this.#timers) timer.cancel();

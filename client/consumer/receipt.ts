@@ -19,6 +19,7 @@ const { ACK_MESSAGE, CHANGE_MESSAGE_INVISIBLETIME } = brokerRequests;
 
 export class Receipt {
   readonly message: ReceivedMessage;
+  readonly isEcho: boolean;
   /** Whether the consumer is done with the message. Its invisible time is then not extended. */
   isSettled = false;
   /** Whether the message has been passed to the application. */
@@ -30,8 +31,9 @@ export class Receipt {
   #hiddenUntilMs: number;
   #extensions = 0;
 
-  constructor(member: Member, { handle, message }: Popped, invisibleMs: number) {
+  constructor(member: Member, { handle, isEcho = false, message }: Popped, invisibleMs: number) {
     this.message = message;
+    this.isEcho = isEcho;
     this.#member = member;
     this.#clock = member.session.runtime.clock;
     this.#handle = handle;

@@ -177,9 +177,13 @@ export const rules: Readonly<Record<string, Rule>> = {
     holdsFor: hasDeadLetters,
     async check(it) {
       await it.send('bad');
-      await it.start(() => {
+      await it.start((text) => {
+        if (text === 'good') return;
         throw new RangeError(`<b>"库存"\n\u0001KEYS\u0002${'😀'.repeat(20_000)}`);
       });
+      await it.send('good');
+      await it.untilDone(['good']);
+      await it.sleep(2000);
       await expectErrors(it, [/^RangeError: <b>"库存" KEYS 😀{200,250}\uFFFD?…$/u]);
     },
   },
@@ -287,7 +291,9 @@ function expectPausedAt({ isLoop, kind }: Scene, pauseAt: number, count: number)
 
 async function expectNoRetry(it: Scene): Promise<void> {
   expect(await it.deadLetters()).toEqual([]);
-  expect(it.begun.filter(({ retries }) => retries > 0)).toEqual([]);
+  // RocketMQ's broker counts each delivery of an ordered pop.
+  const retriesMax = !it.stage.isGantry && it.kind.sharing === 'pops' && it.kind.isOrdered ? 1 : 0;
+  expect(it.begun.filter(({ retries }) => retries > retriesMax)).toEqual([]);
 }
 
 /** RocketMQ's broker makes the dead letters, but stores no error. */

@@ -20,6 +20,8 @@ const RETRY_SECONDS = [10, 30, 60, 120, 180, 240, 300, 360, 420, 480, 540, 600, 
 const LAST_RETRY_SECONDS = 7200;
 /** Messages that a run did not consume become visible to the group again after this time. */
 const LEFT_MS = 100;
+/** Long enough for the connection to close, which ends the member's last pop. */
+const LEFT_AFTER_CLOSE_MS = 2000;
 const SETTLE_AGAIN_MS = 500;
 
 const passing: ReadonlySet<number> = new Set([
@@ -34,6 +36,8 @@ export interface PopRunParts {
   readonly retryDelayMs: number | undefined;
   /** Called when `isFailing` has become true. */
   readonly onFailing: () => void;
+  /** Whether the member closes, and the broker still holds a pop whose answer nobody would read. */
+  readonly hasStrayPop: () => boolean;
 }
 
 export class PopRun implements Hold {
@@ -70,7 +74,8 @@ export class PopRun implements Hold {
     await formerDone;
     for (const receipt of this.receipts) if (!(await this.#consume(receipt))) break;
     const left = this.receipts.filter(({ isSettled }) => !isSettled);
-    await Promise.all(left.map((receipt) => unlessRefused(receipt.giveBack(LEFT_MS, true))));
+    const delayMs = this.#parts.hasStrayPop() ? LEFT_AFTER_CLOSE_MS : LEFT_MS;
+    await Promise.all(left.map((receipt) => unlessRefused(receipt.giveBack(delayMs, true))));
   }
 
   /** Returns whether the run may continue with the next message. */

@@ -58,7 +58,10 @@ export function readPopped({ topic, brokerName }: Place, { body, header }: PopAn
 }
 
 /** Reads a pop from lite topics. Offsets refer to the lite topic, not to the parent topic. */
-export function readLitePopped({ brokerName, topic }: Place, { body, header }: PopAnswer): Popped[] {
+export function readLitePopped(
+  { brokerName, topic }: Place,
+  { body, header }: PopAnswer,
+): Popped[] {
   const pop = { ...termsOf(brokerName, header), reviveQueueId: ORDERED_REVIVE_QUEUE };
   const counts = entriesOf(header.orderCountInfo);
   return decodeMessages(body, brokerName).map((stored, index) => {

@@ -288,7 +288,9 @@ export class Popping {
     const isOrdered = popped[0]?.handle.reviveQueueId === ORDERED_REVIVE_QUEUE;
     const { retryDelayMs } = this.#options;
     const onFailing = () => source.onRoom?.();
-    const parts = { member: this.#member, subscription, isOrdered, retryDelayMs, onFailing };
+    const hasStrayPop = () => this.#isStopping && source.pending !== undefined;
+    const member = this.#member;
+    const parts = { member, subscription, isOrdered, retryDelayMs, onFailing, hasStrayPop };
     const byLane = Map.groupBy(popped, (one, index) => (isOrdered ? laneOf(one) : String(index)));
     for (const [lane, items] of byLane) {
       const receipts = items.map((item) => new Receipt(this.#member, item, this.#invisibleMs));

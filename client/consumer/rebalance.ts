@@ -5,10 +5,11 @@
  *
  * Invariant: one rebalance runs at a time. Requests that arrive meanwhile cause one more rebalance. A
  * rebalance never waits for handlers. A lost queue stops in the background, and can be started again
- * only after it has stopped.
+ * only after it has stopped. A rebalance that fails is repeated soon, with another broker.
  */
 import { consumerIdList } from '../../protocol/bodies/mod.ts';
 import { averageShare, brokerRequests, responseCodes } from '../../protocol/mod.ts';
+import { type BackOff, backOffMs, type Timer } from '../../runtime/mod.ts';
 import { type MessageQueue, showQueue } from '../messages/message.ts';
 import { subscribeQueues, type TopicRoute } from '../session/route.ts';
 import type { Session } from '../session/session.ts';
@@ -17,6 +18,8 @@ import type { QueueConsumer } from './queue-consumer.ts';
 import type { Subscription } from './subscription.ts';
 
 const { GET_CONSUMER_LIST_BY_GROUP } = brokerRequests;
+const REPEAT: BackOff = { firstMs: 250, maxMs: 20_000 };
+const TURNS = 2 ** 20;
 
 export interface RebalancerParts {
   readonly session: Session;
@@ -35,6 +38,11 @@ export class Rebalancer {
   readonly #stopping = new Map<string, { readonly end: Promise<void>; isWanted: boolean }>();
   #running: Promise<void> | undefined;
   #isRequested = false;
+  /** By topic: picks the broker that is asked for the members. It moves on if that one is of no use. */
+  readonly #turns = new Map<string, number>();
+  #hasFailed = false;
+  #failuresInRow = 0;
+  #repeat: Timer | undefined;
 
   constructor(parts: RebalancerParts) {
     this.#parts = parts;
@@ -55,6 +63,7 @@ export class Rebalancer {
   /** Waits for a running rebalance, then stops all queues. Abort the signal first. */
   async stop(): Promise<void> {
     await this.#running;
+    this.#repeat?.cancel();
     const lost = Array.from(this.#stopping.values(), ({ end }) => end);
     await Promise.all([...lost, ...this.queues.map((queue) => queue.stop())]);
   }
@@ -63,12 +72,23 @@ export class Rebalancer {
     const { signal, subscriptions } = this.#parts;
     while (this.#isRequested && !signal.aborted) {
       this.#isRequested = false;
+      this.#hasFailed = false;
       for (const subscription of subscriptions) {
         // If the brokers of a topic do not answer, this member keeps its queues of the topic.
         const queues = await unlessRefused(this.#findShare(subscription.topic));
         if (queues !== undefined) this.#assign(subscription, queues);
       }
+      this.#planRepeat();
     }
+  }
+
+  #planRepeat(): void {
+    const { clock } = this.#parts.session.runtime;
+    this.#repeat?.cancel();
+    this.#failuresInRow = this.#hasFailed ? this.#failuresInRow + 1 : 0;
+    if (!this.#hasFailed) return;
+    const pauseMs = backOffMs(REPEAT, this.#failuresInRow - 1);
+    this.#repeat = clock.after(pauseMs, () => void this.rebalance());
   }
 
   /** Computes this member's queues of a topic. Undefined (no route) means "keep the current queues". */
@@ -78,11 +98,20 @@ export class Rebalancer {
     if (route === undefined) return undefined;
     const queues = subscribeQueues(route);
     if (isBroadcasting) return queues;
-    let members = await this.#listMembers(route);
-    if (!members.includes(session.clientId)) {
-      // The brokers do not know this member (yet), so register with a heartbeat and ask again.
-      await session.heartbeat();
-      members = await this.#listMembers(route);
+    const turn = this.#turns.getOrInsertComputed(topic, () => session.runtime.random.below(TURNS));
+    let members: string[] = [];
+    try {
+      members = await this.#listMembers(route, turn);
+      if (!members.includes(session.clientId)) {
+        // The brokers do not know this member (yet), so register with a heartbeat and ask again.
+        await session.heartbeat();
+        members = await this.#listMembers(route, turn);
+      }
+    } finally {
+      if (!members.includes(session.clientId)) {
+        this.#turns.set(topic, turn + 1);
+        this.#hasFailed = true;
+      }
     }
     this.#noteMembers(topic, members);
     return averageShare(queues, members, session.clientId);
@@ -100,10 +129,10 @@ export class Rebalancer {
   }
 
   /** Returns the client ids of the group's members, or an empty list if the broker refuses. */
-  async #listMembers({ brokers }: TopicRoute): Promise<string[]> {
+  async #listMembers({ brokers }: TopicRoute, turn: number): Promise<string[]> {
     const { group, session } = this.#parts;
     const addresses = brokers.flatMap((broker) => [...broker.addresses.values()]);
-    const address = addresses[session.runtime.random.below(Math.max(1, addresses.length))] ?? '';
+    const address = addresses[turn % addresses.length] ?? '';
     const reply = await session.ask(address, GET_CONSUMER_LIST_BY_GROUP, {
       header: { consumerGroup: group },
       outcomes: [responseCodes.SYSTEM_ERROR],

@@ -12,4 +12,5 @@ export const savedSeeds: Readonly<Record<number, string>> = {
   15511: 'in the first seconds of a cluster, a new group was taken for an old reader',
   17403: 'a move began during a read from the start, which ended with old values',
   18023: 'a consumer reached an added broker group before the settings of its group did',
+  19610: 'a slave refused a new user once, and our consumer took no queues for 20 s',
 };

@@ -14,7 +14,8 @@ import type { SendOptions, SendSettings } from './send-options.ts';
 /** The sends between two calls of `flush`. */
 interface Period {
   openCount: number;
-  onEnded?: () => void;
+  /** Set when a `flush` has closed the period. */
+  end?: PromiseWithResolvers<void>;
 }
 
 /** One call of the application. Its starter must call `resolve` or `reject`, or throw. */
@@ -135,7 +136,7 @@ export class SendRoom {
     ticket.state = 'ended';
     if (abort !== undefined) offAbort(ticket.options.signal, abort);
     if (state === 'running') this.#release(ticket.bytes, hasSucceeded);
-    if (period !== undefined && --period.openCount === 0) period.onEnded?.();
+    if (period !== undefined && --period.openCount === 0) period.end?.resolve();
   }
 
   whenFree(): Promise<void> {
@@ -150,7 +151,8 @@ export class SendRoom {
     const period = this.#period;
     if (period.openCount > 0) {
       this.#period = { openCount: 0 };
-      const ended = new Promise<void>((resolve) => (period.onEnded = resolve));
+      period.end = Promise.withResolvers();
+      const ended = period.end.promise;
       this.#flushed = Promise.all([this.#flushed, ended]).then(() => endOfTurn(this.#clock));
     }
     await this.#flushed;

@@ -17,8 +17,8 @@ import { clientKinds, KIND_NAMES, type KindName } from '../fakes/client/kinds.ts
 import { runMqadmin, startJavaNameServer, startNewerBroker } from '../processes/java.ts';
 import { Scratch } from '../processes/scratch.ts';
 
-const nameServers = '127.0.140.2:9876';
-const address = '127.0.140.1:10911';
+const nameServers = '127.0.145.2:9876';
+const address = '127.0.145.1:10911';
 const ROOT = { accessKey: 'root', secretKey: 'root-password' };
 const LIMITS = { connectTimeoutMs: 20_000, callTimeoutMs: 20_000, connectionsMax: 1 };
 const POLLING = { timeout: 50_000, interval: 200 };

@@ -1,9 +1,8 @@
 /** `make cluster-lives`: many lives in one process, or one with its log. It ends with 1 after a finding. */
 import { parseArgs } from 'node:util';
 import { parseSeeds } from '../seeds.ts';
-import { knownFaults } from './known-faults.ts';
 import { liveClusterLife } from './life.ts';
-import { describeSteps, judge } from './verdict.ts';
+import { describeSteps, listFindings } from './verdict.ts';
 
 const { values } = parseArgs({
   options: {
@@ -14,22 +13,17 @@ const { values } = parseArgs({
 });
 // Most errors are expected ones, and only the log shows a stack.
 if (!values.log) Error.stackTraceLimit = 0;
-const seedsByFault = new Map(Object.keys(knownFaults).map((name) => [name, [] as number[]]));
 const totals = { lives: 0, messages: 0, findings: 0 };
 for (const seed of parseSeeds(values.seeds)) {
   if (process.uptime() > Number(values.seconds)) break;
   const life = await liveClusterLife(seed, values.log ? console.log : undefined);
-  const { known, findings } = judge(life);
+  const findings = listFindings(life);
   totals.lives++;
   totals.messages += life.history.messages.size;
-  for (const name of known) seedsByFault.get(name)?.push(seed);
   if (findings.length === 0) continue;
   totals.findings++;
   process.exitCode = 1;
   console.log(`--seeds ${seed}: ${findings.join('; ')} [${describeSteps(life)}]`);
-}
-for (const [name, seeds] of seedsByFault) {
-  console.log(`known, in ${seeds.length} lives: ${name}; seeds ${seeds.slice(0, 8).join(' ')}`);
 }
 const { system, user } = process.cpuUsage();
 const cpu = `${((system + user) / 1e6 / Math.max(1, totals.lives)).toFixed(1)} s of CPU a life`;

@@ -1,6 +1,6 @@
-/** Lives that could not find a planted defect would prove nothing. No known fault may excuse one. */
+/** Lives that could not find a planted defect would prove nothing. */
 import { liveClusterLife } from './life.ts';
-import { judge } from './verdict.ts';
+import { listFindings } from './verdict.ts';
 
 export interface Defect {
   /** How its finding begins. */
@@ -16,7 +16,7 @@ const ATTEMPTS = 40;
 export async function findDefect({ found, seed, plant }: Defect): Promise<string> {
   for (let next = seed; next < seed + ATTEMPTS; next++) {
     using _ = plant();
-    const finding = judge(await liveClusterLife(next)).findings.find((it) => found.test(it));
+    const finding = listFindings(await liveClusterLife(next)).find((it) => found.test(it));
     if (finding === undefined) continue;
     if (next !== seed) console.log(`Seed ${next} finds the defect of seed ${seed}`);
     return finding;

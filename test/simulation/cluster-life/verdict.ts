@@ -1,20 +1,10 @@
-/** Sorts what a life has shown into known faults and findings. */
+/** Puts into words what a life has shown. */
 import { describeViolations } from '../../history/checker.ts';
-import { findKnownFault, type KnownFaultName } from './known-faults.ts';
 import type { ClusterLife } from './life.ts';
 
-export interface Verdict {
-  readonly known: readonly KnownFaultName[];
-  /** Empty if the life has passed. */
-  readonly findings: readonly string[];
-}
-
-export function judge({ failure, history, violations }: ClusterLife): Verdict {
-  const byFault = Map.groupBy(violations, (violation) => findKnownFault(violation, history));
-  return {
-    known: [...byFault.keys()].filter((name) => name !== undefined),
-    findings: failure ? [failure] : describeViolations(byFault.get(undefined) ?? [], 1),
-  };
+/** Empty if the life has passed. */
+export function listFindings({ failure, violations }: ClusterLife): readonly string[] {
+  return failure ? [failure] : describeViolations(violations, 1);
 }
 
 export function describeSteps({ steps }: ClusterLife): string {

@@ -1,7 +1,6 @@
 /**
  * Applications with real clients and default options, behind a name server and a proxy. They write a
- * history, which the checker of histories judges. They avoid the known faults of whole clusters, so no
- * violation is excused.
+ * history, which the checker of histories judges.
  */
 import { sleep } from '../../../../runtime/mod.ts';
 import type { Access } from '../../../applications/client.ts';

@@ -134,9 +134,9 @@ async function runWithFlags(
 }
 
 function addCluster(gantry: Command): void {
-  gantry
+  const up = gantry
     .command('up')
-    .description('run the cluster of a manifest as local processes')
+    .description('run the cluster of a manifest as local processes, or a cluster for a test')
     .option(
       '-f, --file <manifest>',
       'YAML with a RocketMQCluster and perhaps its topics, groups, users and tenants, - for standard input; one name server, one broker and one proxy when left out',
@@ -157,7 +157,13 @@ function addCluster(gantry: Command): void {
     )
     .option('--attach', 'stay with the logs; Ctrl-C stops the cluster')
     .addOption(stateOption())
-    .action(async (options) => (await import('./commands/up.ts')).up(options));
+    .action(async (options) => {
+      if (options.test === true) return (await import('./commands/up-test.ts')).upTest(options);
+      const ofTests = testOptions().find((one) => one.attributeName() in options);
+      if (ofTests !== undefined) up.error(`error: option '${ofTests.long}' needs --test`);
+      return (await import('./commands/up.ts')).up(options);
+    });
+  for (const option of testOptions()) up.addOption(option);
   gantry
     .command('down')
     .description('stop a local cluster; its data stays')
@@ -181,6 +187,26 @@ function addCluster(gantry: Command): void {
       const { supervise } = await import('../local/mod.ts');
       await supervise(state, cluster);
     });
+}
+
+function testOptions(): Option[] {
+  return [
+    new Option(
+      '--test',
+      'run a cluster for a test in the foreground: on free ports, with a temporary store, and with controls for its clock and its faults. It prints its addresses as JSON, and takes only topics and groups from --file',
+    ).conflicts(['name', 'nameserver', 'proxy', 'timeout', 'attach', 'state']),
+    new Option('--topic <name[:type]...>', 'with --test: topics, such as jobs or orders:FIFO'),
+    new Option('--broker-option <key=value...>', 'with --test: options of the broker'),
+    new Option('--proxy-option <key=value...>', 'with --test: options of the proxy'),
+    new Option(
+      '--handler-wait-ms <ms>',
+      'with --test: how long the clock waits for a consumer to finish a message; 1000 when left out',
+    ),
+    new Option(
+      '--owner <pid>',
+      'with --test: the cluster ends with this process; the parent process when left out',
+    ),
+  ];
 }
 
 function addPods(gantry: Command): void {

@@ -29,6 +29,7 @@ import { MetricExport, type Source, SpanExport } from '../network/telemetry/mod.
 import { MetricsRegistry, meter, parseLabels, showInternalErrors } from '../runtime/metrics/mod.ts';
 import {
   type Address,
+  type Clock,
   DueSteps,
   FairShares,
   formatAddress,
@@ -74,6 +75,8 @@ export interface RunningProxy extends AsyncDisposable {
 interface StartOptions {
   /** The options that were written. */
   readonly given: ReadonlySet<string>;
+  /** The clock by which brokers let receipt handles expire. By default the proxy's own. */
+  readonly brokerClock?: Clock;
 }
 
 type Parts = ReturnType<typeof makeParts>;
@@ -93,7 +96,7 @@ const DRAIN_POLL_MS = 10;
 export async function startProxy(
   machine: Runtime,
   config: ProxyConfig,
-  { given }: StartOptions,
+  options: StartOptions,
 ): Promise<RunningProxy> {
   const signs = config.enableAclRpcHookForClusterMode || config.authenticationEnabled;
   const runtime = secured(
@@ -108,7 +111,7 @@ export async function startProxy(
     ...parseLabels(config.metricsLabel),
   });
   const metricExport = MetricExport.of(runtime, config, registry, sourceOf(config));
-  const parts = makeParts(runtime, config, registry.add(meter(proxyMetrics)), given);
+  const parts = makeParts(runtime, config, registry.add(meter(proxyMetrics)), options);
   const { server, address } = await listen(parts).catch(async (error: unknown) => {
     await closeParts(parts);
     throw error;
@@ -136,7 +139,7 @@ function makeShared(
   runtime: Runtime,
   config: ProxyConfig,
   metrics: ProxyMeter,
-  given: ReadonlySet<string>,
+  { given, brokerClock = runtime.clock }: StartOptions,
 ) {
   const { clock, random } = runtime;
   const { memoryBytes } = runtime.disk;
@@ -193,7 +196,12 @@ function makeShared(
       noteRefusal,
     ),
     popTurns: new DueSteps(clock, POP_MS),
-    leases: new ReceiptHandleRenewal(runtime, config, settlement, noteRefusal),
+    leases: new ReceiptHandleRenewal(
+      { ...runtime, clock: brokerClock },
+      config,
+      settlement,
+      noteRefusal,
+    ),
     callLog: new CallLog(runtime, config.accessLog, metrics),
   };
 }
@@ -202,9 +210,9 @@ function makeParts(
   runtime: Runtime,
   config: ProxyConfig,
   metrics: ProxyMeter,
-  given: ReadonlySet<string>,
+  options: StartOptions,
 ) {
-  const parts = makeShared(runtime, config, metrics, given);
+  const parts = makeShared(runtime, config, metrics, options);
   const { bufferBytes, limits, noteRefusal, users } = parts;
   const tokens = users && Tokens.open(plainOf(runtime), config);
   const access = users && new ProxyAccess({ ...parts, runtime, metrics, users, tokens });

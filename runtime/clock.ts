@@ -31,6 +31,30 @@ export interface Clock {
    * clock lacks this method, because its time passes only between events.
    */
   block?(durationMs: number): void;
+  /**
+   * Only in a test cluster, whose wall clock skips time. The clock here skips with it. The monotonic time
+   * and the timers above do not, so clients keep their locks and connections.
+   */
+  readonly skipping?: DueClock;
+}
+
+/** The clock by which stored messages age and become due. */
+export type DueClock = Pick<Clock, 'after' | 'every' | 'monotonicMs'>;
+
+const DUE_SLEEP_MS_MAX = 1000;
+
+export function dueClockOf(clock: Clock): DueClock {
+  return clock.skipping ?? clock;
+}
+
+/** Keeps a sleep until a time of the wall clock short, because that clock may be set meanwhile. */
+export function dueSleepMs(clock: Clock, delayMs: number): number {
+  return clock.skipping === undefined ? Math.min(delayMs, DUE_SLEEP_MS_MAX) : delayMs;
+}
+
+/** Waits for a time of the wall clock. `run` may be called earlier, so it must read the clock again. */
+export function afterDue(clock: Clock, delayMs: number, run: () => void): Timer {
+  return dueClockOf(clock).after(dueSleepMs(clock, delayMs), run);
 }
 
 /** Waits for `delayMs`. Rejects with the signal's reason if the signal is aborted first. */

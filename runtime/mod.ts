@@ -1,6 +1,16 @@
 export { offAbort, onAbort } from './abort.ts';
 export { type BackOff, backOffMs, jittered } from './back-off.ts';
-export { type Clock, continueSoon, endOfTurn, sleep, type Timer } from './clock.ts';
+export {
+  afterDue,
+  type Clock,
+  continueSoon,
+  type DueClock,
+  dueClockOf,
+  dueSleepMs,
+  endOfTurn,
+  sleep,
+  type Timer,
+} from './clock.ts';
 export { ConnectionDuplex } from './connection-duplex.ts';
 export {
   AssertionError,

@@ -74,6 +74,19 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'manifest',
     'dashboard',
   ],
+  testing: [
+    'runtime',
+    'protocol',
+    'config',
+    'command',
+    'remoting',
+    'nameserver',
+    'broker',
+    'proxy',
+    'client',
+    'manifest',
+    'admin',
+  ],
   cli: [
     'runtime',
     'protocol',
@@ -94,13 +107,14 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'kubectl',
     'migrate',
     'local',
+    'testing',
   ],
 };
 
 /** The layers in the picture, highest first. Every import goes at least one line down. */
 export const layers: readonly (readonly string[])[] = [
   ['cli'],
-  ['local', 'kubectl', 'migrate'],
+  ['local', 'testing', 'kubectl', 'migrate'],
   ['dashboard', 'operator'],
   ['admin'],
   ['nameserver', 'broker', 'container', 'controller', 'proxy', 'client'],
@@ -158,6 +172,7 @@ export const machineUsers = [
   'runtime/command/own-package.ts',
   'cli/kubectl/',
   'local/',
+  'testing/',
   'runtime/metrics/management',
   'operator/',
   'dashboard/http/',

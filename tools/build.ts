@@ -37,7 +37,8 @@ const bundling: InputOptions = {
 /**
  * Bundles into `folder`, whose `parts/` are replaced: `main.js` is `gantry`, `client.js` is for
  * applications, `broker-thread.js` is a broker in a container, `signature-thread.js` is a broker's
- * second thread, `tier-thread.js` works for tiered storage, `x509.js` makes certificates, and `parts/`
+ * second thread, `tier-thread.js` works for tiered storage, `x509.js` makes certificates,
+ * `testing.js` is the test kit, `testing-servers.js` runs its servers, and `parts/`
  * holds what they load when they need it. `dashboard/` is the web page.
  * The bill of materials and the notices list what is bundled, what npm installs beside it, and `more`.
  */
@@ -51,6 +52,8 @@ export async function build(folder: string, more: readonly Shipped[] = []): Prom
       'broker-thread': 'cli/container/broker-thread.ts',
       'signature-thread': 'cli/signature-thread.ts',
       'tier-thread': 'cli/tier-thread.ts',
+      testing: 'testing/package.ts',
+      'testing-servers': 'testing/main.ts',
       x509: 'runtime/tls/x509.ts',
     },
   });
@@ -67,11 +70,11 @@ export async function build(folder: string, more: readonly Shipped[] = []): Prom
   writeShipped(folder, [...bundledPackages(files), ...packagesBeside(), ...more]);
 }
 
-/** Writes the client's types, one file per source. */
+/** Writes the types of the client and the test kit, one file per source. */
 function declareTypes(folder: string): void {
   rmSync(folder, { recursive: true, force: true });
   const compiler = join(root, 'node_modules/typescript/bin/tsc');
-  const options = ['--project', join(root, 'client/tsconfig.json'), '--outDir', folder];
+  const options = ['--project', join(root, 'tools/tsconfig.packages.json'), '--outDir', folder];
   execFileSync(process.execPath, [compiler, ...options], { stdio: 'inherit' });
 }
 

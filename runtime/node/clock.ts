@@ -1,4 +1,11 @@
-/** The real clock. One `setImmediate` serves all end-of-turn callbacks of a turn. */
+/**
+ * The real clock. One `setImmediate` serves all end-of-turn callbacks of a turn.
+ *
+ * The timers are imported, because an application's tests may replace the global ones with fakes. A
+ * client talks to real servers, and would stand still with those.
+ */
+import { performance } from 'node:perf_hooks';
+import { clearInterval, clearTimeout, setImmediate, setInterval, setTimeout } from 'node:timers';
 import type { Clock, Timer } from '../clock.ts';
 
 /** The longest delay of `setTimeout`. A timer with a longer delay runs at once. */

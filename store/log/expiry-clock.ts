@@ -16,7 +16,7 @@
  * If the file is missing, the clock continues from the time of the newest record.
  */
 import { crc32 } from '../../protocol/mod.ts';
-import { type Runtime, readText } from '../../runtime/mod.ts';
+import { dueClockOf, type Runtime, readText } from '../../runtime/mod.ts';
 import { requireDiskError } from '../files/store-error.ts';
 import { writeText } from '../files/store-files.ts';
 
@@ -78,7 +78,7 @@ export class ExpiryClock {
     this.#nowMs = saved?.nowMs || newestRecordMs();
     this.#gaps = saved?.gaps ?? [];
     this.#latestMs = saved?.latestMs ?? 0;
-    this.#readMs = runtime.clock.monotonicMs();
+    this.#readMs = dueClockOf(runtime.clock).monotonicMs();
   }
 
   /** Anything with a time before the result is older than `ageMs`. */
@@ -146,7 +146,7 @@ export class ExpiryClock {
   }
 
   #countOn(wallMs: number): void {
-    const readMs = this.#runtime.clock.monotonicMs();
+    const readMs = dueClockOf(this.#runtime.clock).monotonicMs();
     const recordMs = this.#newestRecordMs();
     if (this.#nowMs !== 0) this.#nowMs += readMs - this.#readMs;
     this.#readMs = readMs;

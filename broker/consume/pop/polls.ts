@@ -7,7 +7,13 @@
 import type { ServerConnection } from '../../../network/remoting/mod.ts';
 import { realTopicOf } from '../../../protocol/mod.ts';
 import type { Timer } from '../../../runtime/mod.ts';
-import { SlicedJob, type Slices, visitInSlices } from '../../../runtime/mod.ts';
+import {
+  dueClockOf,
+  dueSleepMs,
+  SlicedJob,
+  type Slices,
+  visitInSlices,
+} from '../../../runtime/mod.ts';
 import { type FilterKind, FilterTurns } from '../../clients/filters/filter-turns.ts';
 import { FILTER_BYTES_PER_CHARACTER } from '../../clients/held-memory.ts';
 import { HeldRequest, HeldRequests } from '../../clients/held-requests.ts';
@@ -43,8 +49,6 @@ interface Line {
   alarm: { readonly timer: Timer; readonly atMs: number } | undefined;
 }
 
-/** Maximum sleep while waiting for a lock to end. Locks use the wall clock, which may be changed. */
-const ALARM_MS_MAX = 1000;
 /** The memory of a poll without its filter. */
 const POLL_BYTES = 2048;
 
@@ -146,8 +150,8 @@ export class Polls {
 
   #setAlarm(line: Line, againMs: number): void {
     if (againMs === Number.POSITIVE_INFINITY) return;
-    const { clock } = this.#parts;
-    const delayMs = Math.min(againMs, ALARM_MS_MAX);
+    const clock = dueClockOf(this.#parts.clock);
+    const delayMs = dueSleepMs(this.#parts.clock, againMs);
     const atMs = clock.monotonicMs() + delayMs;
     if (line.alarm !== undefined && line.alarm.atMs <= atMs) return;
     line.alarm?.timer.cancel();

@@ -4,6 +4,7 @@
  * session reads the state from the log again.
  */
 import {
+  afterDue,
   continueSoon,
   DiskError,
   ITEMS_PER_SLICE,
@@ -171,9 +172,9 @@ export class Session implements ServedSession {
     if (firstDue === undefined || firstDue.dueMs >= this.#reviveMs) return;
     this.#reviveMs = firstDue.dueMs;
     this.#reviveTimer?.cancel();
-    const waitMs = Math.min(this.#reviveMs - clock.wallMs(), CHECK_MS);
+    const waitMs = this.#reviveMs - clock.wallMs();
     this.#reviveTimer =
-      waitMs > 0 ? clock.after(waitMs, this.#onRevive) : continueSoon(clock, this.#onRevive);
+      waitMs > 0 ? afterDue(clock, waitMs, this.#onRevive) : continueSoon(clock, this.#onRevive);
   }
 
   #reviveSoon(): void {
@@ -209,7 +210,7 @@ export class Session implements ServedSession {
     if (admission.whyUnsafe === undefined && this.#attempt(() => this.#revive.run()) === true) {
       this.#reviveMs = Number.POSITIVE_INFINITY;
       this.#arm();
-    } else if (!this.#isStopped) this.#reviveTimer = clock.after(RETRY_MS, this.#onRevive);
+    } else if (!this.#isStopped) this.#reviveTimer = afterDue(clock, RETRY_MS, this.#onRevive);
   };
 
   /**

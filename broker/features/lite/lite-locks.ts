@@ -6,7 +6,7 @@
  * locks are dropped. If that frees no room, no more lite topics are popped.
  */
 import type { OrderInfo } from '../../../protocol/bodies/mod.ts';
-import { type Clock, type Timer } from '../../../runtime/mod.ts';
+import { type Clock, dueClockOf, type Timer } from '../../../runtime/mod.ts';
 
 const LOCKS_MAX = 200_000;
 const TICK_MS = 50;
@@ -71,7 +71,7 @@ export class LiteLocks {
     const before = locks.size;
     this.size += locks.set(liteTopic, lock).size - before;
     this.#dueMs = Math.min(this.#dueMs, untilMs);
-    this.#timer ??= this.#clock.every(TICK_MS, () => this.#endDue());
+    this.#timer ??= dueClockOf(this.#clock).every(TICK_MS, () => this.#endDue());
   }
 
   remove(group: string, liteTopic: string): void {

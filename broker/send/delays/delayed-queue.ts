@@ -7,6 +7,7 @@
  */
 import { type PropertyList, type RecordView, SCHEDULE_TOPIC } from '../../../protocol/mod.ts';
 import {
+  afterDue,
   type Clock,
   continueSoon,
   type InternalErrors,
@@ -59,8 +60,8 @@ export interface DelayedQueueParts {
 
 type Route = (properties: PropertyList) => Destination | undefined;
 
-/** Sleeps are kept this short, because the wall clock may be changed during a sleep. */
-const SLEEP_MS_MAX = 1000;
+/** The longest wait for the disk. A finished read ends it. */
+const LOADING_MS = 1000;
 const RETRY_MS = 100;
 
 /** Delivers delayed messages, with one `DelayedQueue` for each delay level. */
@@ -166,7 +167,7 @@ class DelayedQueue {
 
   #sleep(ms: number): void {
     this.#timer?.cancel();
-    this.#timer = this.#parts.clock.after(Math.min(ms, SLEEP_MS_MAX), this.#onTime);
+    this.#timer = afterDue(this.#parts.clock, ms, this.#onTime);
   }
 
   readonly #onTime = (): void => {
@@ -181,7 +182,7 @@ class DelayedQueue {
     const logEndMax = store.appendedEnd + COPIES_PER_TURN.bytes;
     const queue = delayTopic.queueOf(this.#level);
     if (!queue.isInMemory(this.#next) && this.#loadsEntries(queue)) {
-      this.#sleep(SLEEP_MS_MAX);
+      this.#sleep(LOADING_MS);
       return;
     }
     // The oldest messages may have expired.
@@ -262,7 +263,7 @@ class DelayedQueue {
     const message = this.#parts.store.coldReader.isCold(logOffset)
       ? this.#findIfLoaded(offset, logOffset)
       : this.#find(offset, logOffset);
-    if (message === LOADING) return SLEEP_MS_MAX;
+    if (message === LOADING) return LOADING_MS;
     const waitMs = message === undefined ? 0 : this.#waitMsOf(message, entryMs);
     return waitMs > 0 ? waitMs : message;
   }

@@ -11,7 +11,14 @@
 
 import { TIMER_TOPIC } from '../../../protocol/mod.ts';
 import type { HistogramSeries } from '../../../runtime/metrics/mod.ts';
-import { continueSoon, DiskError, type Runtime, sleep, type Timer } from '../../../runtime/mod.ts';
+import {
+  afterDue,
+  continueSoon,
+  DiskError,
+  type Runtime,
+  sleep,
+  type Timer,
+} from '../../../runtime/mod.ts';
 import type { QueueStore } from '../../../store/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
 import type { BrokerMeter } from '../../metrics.ts';
@@ -70,8 +77,6 @@ export interface WaitingMessages {
 
 /** Messages to put on the wheel in one turn of the event loop. */
 const ARRIVALS_AT_ONCE = 1024;
-/** Longest sleep, because the wall clock may be changed meanwhile. */
-const SLEEP_MS_MAX = 1000;
 const RETRY_MS = 100;
 /** How often a new master checks whether its log is safe up to the adopted progress. */
 const SETTLE_MS = 5;
@@ -406,7 +411,7 @@ export class Timers {
     this.#timer =
       this.#isSoon && hasDelivered
         ? continueSoon(clock, this.#onTime)
-        : clock.after(Math.min(ms, SLEEP_MS_MAX), this.#onTime);
+        : afterDue(clock, ms, this.#onTime);
   }
 
   readonly #onTime = (): void => {

@@ -12,7 +12,13 @@ import {
   parseProperties,
   TRANSACTION_EXPIRED_TOPIC,
 } from '../../../protocol/mod.ts';
-import type { InternalErrors, Log, Timer } from '../../../runtime/mod.ts';
+import {
+  type DueClock,
+  dueClockOf,
+  type InternalErrors,
+  type Log,
+  type Timer,
+} from '../../../runtime/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
 import type { DiskLimits } from '../../security/limits.ts';
 import type { Intake } from '../../storing/intake.ts';
@@ -79,6 +85,7 @@ interface Round {
 export class CheckRounds {
   readonly keeping: Keeping;
   readonly #parts: RoundParts;
+  readonly #dueClock: DueClock;
   readonly #halves: HalfMessages;
   readonly #ends: Ends;
   readonly #checks: ProducerChecks;
@@ -93,6 +100,7 @@ export class CheckRounds {
 
   constructor(parts: RoundParts, halves: HalfMessages, ends: Ends) {
     this.#parts = parts;
+    this.#dueClock = dueClockOf(parts.clock);
     this.#halves = halves;
     this.#ends = ends;
     this.#checks = new ProducerChecks(parts);
@@ -108,7 +116,7 @@ export class CheckRounds {
 
   /** Sets the time of the next regular round. */
   checkIn(ms: number): void {
-    this.#regularMs = this.#parts.clock.monotonicMs() + ms;
+    this.#regularMs = this.#dueClock.monotonicMs() + ms;
     this.#continueIn(ms);
   }
 
@@ -121,13 +129,13 @@ export class CheckRounds {
   }
 
   get #pauseMs(): number {
-    const leftMs = Math.max(0, Math.ceil(this.#regularMs - this.#parts.clock.monotonicMs()));
+    const leftMs = Math.max(0, Math.ceil(this.#regularMs - this.#dueClock.monotonicMs()));
     return this.#wantsExtraRound ? Math.min(JOIN_MS, leftMs) : leftMs;
   }
 
   #continueIn(ms: number): void {
     this.#timer?.cancel();
-    this.#timer = this.#parts.clock.after(ms, () => this.#continueIn(this.#visitSome()));
+    this.#timer = this.#dueClock.after(ms, () => this.#continueIn(this.#visitSome()));
   }
 
   /** Returns the time until the next call. */
@@ -150,9 +158,9 @@ export class CheckRounds {
   }
 
   #beginRound(nowMs: number): Round {
-    const { clock, internalErrors } = this.#parts;
+    const { internalErrors } = this.#parts;
     // A timer may fire a little early.
-    const isRegular = clock.monotonicMs() >= this.#regularMs - 1;
+    const isRegular = this.#dueClock.monotonicMs() >= this.#regularMs - 1;
     this.#wantsExtraRound = false;
     if (isRegular) {
       this.#times.forgetOldJoins(nowMs);
@@ -162,9 +170,9 @@ export class CheckRounds {
   }
 
   #endRound({ isRegular }: Round): number {
-    const { clock, config } = this.#parts;
+    const { config } = this.#parts;
     this.#round = undefined;
-    if (isRegular) this.#regularMs = clock.monotonicMs() + config.transactionCheckInterval;
+    if (isRegular) this.#regularMs = this.#dueClock.monotonicMs() + config.transactionCheckInterval;
     // Save even without a change: the progress saved by a former master may be old, and delay retention.
     this.#ends.saveProgress();
     return this.#pauseMs;

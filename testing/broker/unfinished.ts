@@ -1,0 +1,146 @@
+/**
+ * The messages and transaction checks that clients have got, and have not answered yet. The clock must
+ * wait for them: if it skipped while a handler is about to fail, the retry would start after the skip.
+ *
+ * Some are never answered, such as those of a broadcasting consumer. So each counts only for `waitMs`.
+ */
+import { batchAck } from '../../protocol/bodies/mod.ts';
+import {
+  type Command,
+  clientRequests,
+  decodeRecords,
+  TOOLS_GROUP,
+  type WireFields,
+} from '../../protocol/mod.ts';
+import type { Clock } from '../../runtime/mod.ts';
+import type { RequestName } from './client-times.ts';
+
+export interface Request {
+  readonly name: RequestName;
+  readonly fields: WireFields;
+  /** Stands for the connection. */
+  readonly client: object;
+}
+
+interface Work {
+  readonly kind: 'pull' | 'pop' | 'check';
+  readonly client: object;
+  readonly sinceMs: number;
+  readonly group?: string | undefined;
+  /** Only of a pulled message. */
+  readonly place?: { readonly queue: string; readonly offset: number; readonly logOffset: number };
+}
+
+const PULLS: readonly RequestName[] = ['PULL_MESSAGE', 'LITE_PULL_MESSAGE'];
+const POPS: readonly RequestName[] = ['POP_MESSAGE', 'POP_LITE_MESSAGE'];
+
+export class Unfinished {
+  readonly #clock: Pick<Clock, 'monotonicMs'>;
+  readonly #waitMs: number;
+  /** Oldest first. */
+  readonly #all = new Set<Work>();
+  /** The connections of consumers that run by themselves. A proxy sends no heartbeats. */
+  readonly #members = new WeakSet<object>();
+
+  constructor(clock: Pick<Clock, 'monotonicMs'>, waitMs: number) {
+    this.#clock = clock;
+    this.#waitMs = waitMs;
+  }
+
+  get isEmpty(): boolean {
+    this.#dropOld();
+    return this.#all.size === 0;
+  }
+
+  onAnswer({ client, fields, name }: Request, { body }: Command): void {
+    const group = fields['consumerGroup'];
+    const isPull = PULLS.includes(name) && group !== TOOLS_GROUP;
+    if (!isPull && !POPS.includes(name)) return;
+    this.#dropOld();
+    const common = { client, group, sinceMs: this.#clock.monotonicMs() };
+    for (const { logOffset, queueOffset: offset } of decodeRecords(body)) {
+      const place = { queue: queueOf(fields), offset, logOffset };
+      this.#all.add(isPull ? { ...common, kind: 'pull', place } : { ...common, kind: 'pop' });
+    }
+  }
+
+  /** For a request of the broker to a client. */
+  onQuestion({ code }: Command, client: object): void {
+    if (code !== clientRequests.CHECK_TRANSACTION_STATE.code) return;
+    this.#all.add({ kind: 'check', client, sinceMs: this.#clock.monotonicMs() });
+  }
+
+  onRequest({ client, fields, name }: Request, body: Buffer): void {
+    if (name === 'HEART_BEAT') this.#members.add(client);
+    else if (name === 'END_TRANSACTION') this.#finish(({ kind }) => kind === 'check', 1);
+    else if (name === 'CONSUMER_SEND_MSG_BACK') this.#finishSentBack(fields);
+    else if (name === 'BATCH_ACK_MESSAGE') this.#finishBatch(body);
+    else if ('commitOffset' in fields) this.#finishCommitted(fields);
+    else if ('extraInfo' in fields) this.#finishPopped(fields['consumerGroup'], 1);
+  }
+
+  forget(client: object): void {
+    this.#finish((work) => work.client === client);
+  }
+
+  /**
+   * Forgets what the test has received by its own call, so that it can let the invisible time pass at
+   * once. Such a message came through the proxy, and its group is not asking for more.
+   */
+  forgetReceived(open: readonly Request[]): void {
+    const pops = open.filter(({ name }) => POPS.includes(name));
+    const asking = new Set(pops.map(({ fields }) => fields['consumerGroup']));
+    this.#finish(
+      ({ client, group, kind }) =>
+        kind === 'pop' && !this.#members.has(client) && !asking.has(group),
+    );
+  }
+
+  #finishSentBack(fields: WireFields): void {
+    const logOffset = Number(fields['offset']);
+    this.#finish(({ group, place }) => group === fields['group'] && place?.logOffset === logOffset);
+  }
+
+  #finishCommitted(fields: WireFields): void {
+    const [queue, end] = [queueOf(fields), Number(fields['commitOffset'])];
+    this.#finish(({ place }) => place?.queue === queue && place.offset < end);
+  }
+
+  #finishBatch(body: Buffer): void {
+    for (const { b: bits, c: group } of readAcks(body)) {
+      const ones = [...Buffer.from(bits, 'base64')].map((byte) =>
+        byte.toString(2).replaceAll('0', ''),
+      );
+      this.#finishPopped(group, ones.join('').length);
+    }
+  }
+
+  #finishPopped(group: string | undefined, count: number): void {
+    this.#finish((work) => work.kind === 'pop' && work.group === group, count);
+  }
+
+  #finish(isFinished: (work: Work) => boolean, countMax = Infinity): void {
+    for (const work of this.#all.values().filter(isFinished).take(countMax)) this.#all.delete(work);
+  }
+
+  #dropOld(): void {
+    const oldMs = this.#clock.monotonicMs() - this.#waitMs;
+    for (const work of this.#all) {
+      if (work.sinceMs > oldMs) return;
+      this.#all.delete(work);
+    }
+  }
+}
+
+function queueOf({ consumerGroup, queueId, topic }: WireFields): string {
+  return `${consumerGroup} ${topic} ${queueId}`;
+}
+
+function readAcks(body: Buffer) {
+  try {
+    return batchAck.decode(body).acks;
+  } catch {
+    // The broker refuses the request itself.
+    return [];
+  }
+}

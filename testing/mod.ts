@@ -1,0 +1,3 @@
+export { serveControls } from './controls.ts';
+export * from './package.ts';
+export { startWithManifests } from './test-cluster.ts';

@@ -18,7 +18,7 @@ export class SkippingClock implements Clock {
   /** One for each delay level and each waiting group, and a few more. */
   readonly #alarms = new Set<Alarm>();
   #timer: Timer | undefined;
-  #isRinging = false;
+  #isArming = false;
 
   constructor(real: Clock, skippedMs: number) {
     this.#real = real;
@@ -60,7 +60,7 @@ export class SkippingClock implements Clock {
       this.skippedMs + Math.max(0, Math.ceil((alarm?.dueMs ?? Infinity) - this.#nowMs));
     this.skippedMs = Math.min(wantedMs, skippedMsMax);
     const isDue = alarm !== undefined && wantedMs <= skippedMsMax;
-    if (isDue) this.#ring([alarm]);
+    if (isDue) this.#ring(alarm);
     this.#arm();
     return isDue;
   }
@@ -72,7 +72,7 @@ export class SkippingClock implements Clock {
   #setAlarm(delayMs: number, run: () => void): Timer {
     const alarm = { dueMs: this.#nowMs + delayMs, run };
     this.#alarms.add(alarm);
-    if (!this.#isRinging) this.#arm();
+    this.#arm();
     return { cancel: () => void this.#alarms.delete(alarm) };
   }
 
@@ -82,23 +82,27 @@ export class SkippingClock implements Clock {
     return first;
   }
 
-  /** Between skips, the alarms ring in real time. */
+  /** Between skips, the alarms ring in real time. A long series of skips sets the real timer only once. */
   #arm(): void {
-    this.#timer?.cancel();
-    const first = this.#findFirst();
-    this.#timer = first && this.#real.after(Math.max(0, first.dueMs - this.#nowMs), this.#onTime);
+    if (this.#isArming) return;
+    this.#isArming = true;
+    queueMicrotask(() => {
+      this.#isArming = false;
+      this.#timer?.cancel();
+      const first = this.#findFirst();
+      this.#timer = first && this.#real.after(Math.max(0, first.dueMs - this.#nowMs), this.#onTime);
+    });
   }
 
   readonly #onTime = (): void => {
     const nowMs = this.#nowMs;
     const due = [...this.#alarms].filter(({ dueMs }) => dueMs <= nowMs);
-    this.#ring(due.toSorted((one, other) => one.dueMs - other.dueMs));
+    for (const alarm of due.toSorted((one, other) => one.dueMs - other.dueMs)) this.#ring(alarm);
     this.#arm();
   };
 
-  #ring(alarms: readonly Alarm[]): void {
-    this.#isRinging = true;
-    for (const alarm of alarms) if (this.#alarms.delete(alarm)) alarm.run();
-    this.#isRinging = false;
+  /** An earlier alarm may have cancelled it. */
+  #ring(alarm: Alarm): void {
+    if (this.#alarms.delete(alarm)) alarm.run();
   }
 }

@@ -27,6 +27,8 @@ interface Work {
   readonly client: object;
   readonly sinceMs: number;
   readonly group?: string | undefined;
+  /** A proxy gives its pops no born time. */
+  readonly isOfProxy?: boolean;
   /** Only of a pulled message. */
   readonly place?: { readonly queue: string; readonly offset: number; readonly logOffset: number };
 }
@@ -39,8 +41,6 @@ export class Unfinished {
   readonly #waitMs: number;
   /** Oldest first. */
   readonly #all = new Set<Work>();
-  /** The connections of consumers that run by themselves. A proxy sends no heartbeats. */
-  readonly #members = new WeakSet<object>();
 
   constructor(clock: Pick<Clock, 'monotonicMs'>, waitMs: number) {
     this.#clock = clock;
@@ -57,7 +57,8 @@ export class Unfinished {
     const isPull = PULLS.includes(name) && group !== TOOLS_GROUP;
     if (!isPull && !POPS.includes(name)) return;
     this.#dropOld();
-    const common = { client, group, sinceMs: this.#clock.monotonicMs() };
+    const isOfProxy = fields['bornTime'] === '0';
+    const common = { client, group, isOfProxy, sinceMs: this.#clock.monotonicMs() };
     for (const { logOffset, queueOffset: offset } of decodeRecords(body)) {
       const place = { queue: queueOf(fields), offset, logOffset };
       this.#all.add(isPull ? { ...common, kind: 'pull', place } : { ...common, kind: 'pop' });
@@ -70,9 +71,8 @@ export class Unfinished {
     this.#all.add({ kind: 'check', client, sinceMs: this.#clock.monotonicMs() });
   }
 
-  onRequest({ client, fields, name }: Request, body: Buffer): void {
-    if (name === 'HEART_BEAT') this.#members.add(client);
-    else if (name === 'END_TRANSACTION') this.#finish(({ kind }) => kind === 'check', 1);
+  onRequest({ fields, name }: Request, body: Buffer): void {
+    if (name === 'END_TRANSACTION') this.#finish(({ kind }) => kind === 'check', 1);
     else if (name === 'CONSUMER_SEND_MSG_BACK') this.#finishSentBack(fields);
     else if (name === 'BATCH_ACK_MESSAGE') this.#finishBatch(body);
     else if ('commitOffset' in fields) this.#finishCommitted(fields);
@@ -90,10 +90,7 @@ export class Unfinished {
   forgetReceived(open: readonly Request[]): void {
     const pops = open.filter(({ name }) => POPS.includes(name));
     const asking = new Set(pops.map(({ fields }) => fields['consumerGroup']));
-    this.#finish(
-      ({ client, group, kind }) =>
-        kind === 'pop' && !this.#members.has(client) && !asking.has(group),
-    );
+    this.#finish(({ group, isOfProxy = false }) => isOfProxy && !asking.has(group));
   }
 
   #finishSentBack(fields: WireFields): void {

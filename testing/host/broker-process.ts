@@ -59,8 +59,12 @@ export class BrokerProcess {
     if (this.isKilled) return;
     await this.#end();
     // Node has this class from 26.4 on.
-    if (!('BoundSocket' in net)) return;
-    this.#reserved = (this.#ports ?? []).map((port) => new net.BoundSocket({ host, port }));
+    if ('BoundSocket' in net) {
+      this.#reserved = (this.#ports ?? []).map((port) => new net.BoundSocket({ host, port }));
+    }
+    // Clients see the end of a connection in one turn, and drop the connection in the next.
+    await this.#turn();
+    await this.#turn();
   }
 
   close(): Promise<void> {

@@ -195,7 +195,10 @@ function testOptions(): Option[] {
       '--test',
       'run a cluster for a test in the foreground: on free ports, with a temporary store, and with controls for its clock and its faults. It prints its addresses as JSON, and takes only topics and groups from --file',
     ).conflicts(['name', 'nameserver', 'proxy', 'timeout', 'attach', 'state']),
-    new Option('--topic <topics...>', 'with --test: topics, perhaps with their types, such as jobs or orders:FIFO'),
+    new Option(
+      '--topic <topics...>',
+      'with --test: topics, perhaps with their types, such as jobs or orders:FIFO',
+    ),
     new Option('--broker-option <key=value...>', 'with --test: options of the broker'),
     new Option('--proxy-option <key=value...>', 'with --test: options of the proxy'),
     new Option(

@@ -130,8 +130,9 @@ export class Line<Theirs extends Record<keyof Theirs, Method>> {
   }
 
   #rejectOpen(): void {
-    for (const { reject } of this.#open.values())
+    for (const { reject } of this.#open.values()) {
       reject(new LineClosed('The other process has ended'));
+    }
     this.#open.clear();
   }
 }

@@ -31,10 +31,7 @@ export function settingsOf(options: TestClusterOptions, texts: readonly Manifest
   if (!(Number.isFinite(handlerWaitMs) && handlerWaitMs >= 0)) {
     refuse(`handlerWaitMs is ${handlerWaitMs}, expected 0 or more`);
   }
-  for (const [name, value] of Object.entries({ topics, groups, manifests, broker, proxy })) {
-    if (typeof value !== 'object')
-      refuse(`${name} is a ${typeof value}, expected a list or an object`);
-  }
+  requireObjects({ topics, groups, manifests, broker, proxy });
   const topicSpecs = isList(topics)
     ? topics.map((name) => [name, {}] as const)
     : Object.entries(topics);
@@ -49,6 +46,13 @@ export function settingsOf(options: TestClusterOptions, texts: readonly Manifest
     ),
   ];
   return { manifests: all, broker, proxy, handlerWaitMs, logs };
+}
+
+function requireObjects(options: Readonly<Record<string, unknown>>): void {
+  for (const [name, value] of Object.entries(options)) {
+    const type = typeof value;
+    if (type !== 'object') refuse(`${name} is a ${type}, expected a list or an object`);
+  }
 }
 
 function isList(value: object): value is readonly string[] {

@@ -1,6 +1,6 @@
 /**
- * Makes the reference of the client from the declarations in its sources, with their comments. It has
- * the classes of `DOCUMENTED` and the types that they lead to.
+ * Makes the references of the client and the test kit from the declarations in their sources, with their
+ * comments. The client's has the classes of `DOCUMENTED` and the types that they lead to.
  */
 import { posix } from 'node:path';
 import { parseSync } from 'rolldown/utils';
@@ -60,11 +60,34 @@ interface Member {
 
 /** Throws if a class of `documented` is not exported. */
 export function clientPage(tree: readonly Source[], documented = DOCUMENTED): string {
+  return page('Client for Node', [
+    '[The guide](../guides/client.md) shows how to use it. A field with `?` may be left out.',
+    '',
+    documented.map(linkTo).join(' · '),
+    ...sectionsOf(tree, ENTRY, 'Classes', documented),
+  ]);
+}
+
+export function testKitPage(tree: readonly Source[]): string {
+  return page('Test kit for Node', [
+    'The exports of `gantry/testing`. [The guide](../guides/testing.md) shows how to use them. A field with `?` may be left out. Messages are [those of the client](client.md#receivedmessage).',
+    ...sectionsOf(tree, 'testing/package.ts', 'Functions', ['startTestCluster']),
+  ]);
+}
+
+/** The sections of `documented`, and of the types in the entry's component that they lead to. */
+function sectionsOf(
+  tree: readonly Source[],
+  entry: string,
+  heading: string,
+  documented: readonly string[],
+): string[] {
+  const folder = `${posix.dirname(entry)}/`;
   const declarations = new Declarations(tree);
   const found = new Map<string, Declared>();
   for (const name of documented) {
-    const one = declarations.find(ENTRY, name);
-    if (one === undefined) throw new Error(`Cannot document ${name}: ${ENTRY} does not export it`);
+    const one = declarations.find(entry, name);
+    if (one === undefined) throw new Error(`Cannot document ${name}: ${entry} does not export it`);
     found.set(name, one);
   }
   // The loop also visits what it adds.
@@ -73,21 +96,13 @@ export function clientPage(tree: readonly Source[], documented = DOCUMENTED): st
     for (const name of namesIn(signatures.join(' '))) {
       const next = found.has(name) ? undefined : declarations.find(one.file.path, name);
       if (next === undefined) continue;
-      if (next.file.path.startsWith('client/') || BORROWED.has(name)) found.set(name, next);
+      if (next.file.path.startsWith(folder) || BORROWED.has(name)) found.set(name, next);
     }
   }
   const types = [...found.keys()].slice(documented.length).toSorted();
   const sections = (names: readonly string[]) =>
     names.flatMap((name) => sectionOf(found.get(name) as Declared, found));
-  return page('Client for Node', [
-    '[The guide](../guides/client.md) shows how to use it. A field with `?` may be left out.',
-    '',
-    documented.map(linkTo).join(' · '),
-    '\n## Classes',
-    ...sections(documented),
-    '\n## Types',
-    ...sections(types),
-  ]);
+  return [`\n## ${heading}`, ...sections(documented), '\n## Types', ...sections(types)];
 }
 
 /** Finds declarations through imports and exports. A file is parsed when it is first needed. */
@@ -154,6 +169,7 @@ function headOf({ file, node }: Declared): string {
 
 /** The public members, without the overloads that take a `Runtime` and their implementations. */
 function membersOf({ file, node }: Declared): Member[] {
+  if (node.type === 'FunctionDeclaration') return [];
   return (node.body?.body ?? [])
     .filter(({ accessibility, key }) => !accessibility && key?.type !== 'PrivateIdentifier')
     .map(({ end, start, value }) => {

@@ -22,12 +22,13 @@ export type Coverage = ReadonlyMap<string, FileCoverage>;
 /** Percent of a component's lines. */
 const LINES_MIN = 90;
 /** Components of which large parts are only run by tests of real processes. */
-const linesMinOf: Readonly<Record<string, number>> = { cli: 60, local: 85 };
+const linesMinOf: Readonly<Record<string, number>> = { cli: 60, local: 85, testing: 10 };
 
 /** Sources that tests run only in a separate process, mostly those of `test/integration`. */
 const runByProcesses: readonly RegExp[] = [
   /^cli\/(?:main|configuration|roles?|local-mode|name-server-with-controller|starting-signals|tier-threads|tier-thread|young-heap|scripts\/run-script)\.ts$/,
   /^local\/main\.ts$/,
+  /^testing\//,
   /^cli\/(?:commands|container(?!\/server))\//,
   /^cli\/admin\/(?:invoke|consent|[a-z-]+\/commands)\.ts$/,
   /^(?:cli\/)?admin\/brokers\/hand-over\.ts$/,

@@ -12,7 +12,7 @@ import { actionInputsFile } from './action-inputs.ts';
 import { alertsPage } from './alerts-page.ts';
 import type { Source } from './architecture.ts';
 import { chartFiles } from './charts.ts';
-import { clientPage } from './client-reference.ts';
+import { clientPage, testKitPage } from './client-reference.ts';
 import { crdFiles } from './crds.ts';
 import { layersPage, withLayers } from './diagram.ts';
 import { httpFiles } from './http-pages.ts';
@@ -57,6 +57,7 @@ export async function generated(): Promise<Source[]> {
     { path: 'docs/reference/metrics.md', text: metricsPage(metrics) },
     { path: ALERTS_PAGE, text: alertsPage() },
     { path: 'docs/reference/client.md', text: clientPage(tree) },
+    { path: 'docs/reference/testing.md', text: testKitPage(tree) },
     { path: 'docs/reference/commands.md', text: commandsPage(program(adminCommands)) },
     { path: 'docs/reference/exit-codes.md', text: exitCodesPage() },
     { path: 'docs/reference/operator.md', text: operatorPage() },

@@ -5,6 +5,7 @@
  */
 import { type Clock, endOfTurn, sleep } from '../../runtime/mod.ts';
 import type { SkippingClock } from './skipping-clock.ts';
+import type { Unfinished } from './unfinished.ts';
 
 export interface AdvanceParts {
   readonly clock: SkippingClock;
@@ -12,8 +13,7 @@ export interface AdvanceParts {
   /** A number that grows with each stored record, and with each command to or from a client. */
   readonly countEvents: () => number;
   readonly isDiskBusy: () => boolean;
-  /** Whether a client is still working on a message. */
-  readonly hasUnfinished: () => boolean;
+  readonly unfinished: Unfinished;
   /** Resolves when the proxy and the test's process have handled their waiting input. */
   readonly turnOfOthers: () => Promise<void>;
   /** The longest wait for rest, because clients may never be silent. */
@@ -49,14 +49,15 @@ async function awaitBroker({ clock, isDiskBusy, real, waitMsMax }: AdvanceParts)
 }
 
 async function awaitRest(parts: AdvanceParts): Promise<void> {
-  const { countEvents, hasUnfinished, real, turnOfOthers, waitMsMax } = parts;
+  const { countEvents, real, turnOfOthers, unfinished, waitMsMax } = parts;
   const endMs = real.monotonicMs() + waitMsMax;
   let before: number;
   do {
     before = countEvents();
     await turnOfOthers();
+    unfinished.askConsumers();
     await sleep(real, SILENCE_MS);
     await turnOfOthers();
     await awaitBroker(parts);
-  } while ((countEvents() !== before || hasUnfinished()) && real.monotonicMs() < endMs);
+  } while ((countEvents() !== before || !unfinished.isEmpty) && real.monotonicMs() < endMs);
 }

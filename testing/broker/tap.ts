@@ -1,6 +1,6 @@
 /**
  * Stands between the broker and one client's connection. It shows each command to a listener, which may
- * change a request, or cut the connection in place of an answer.
+ * change a request, cut the connection in place of an answer, or ask the client itself.
  */
 import { FrameCutter } from '../../network/remoting/mod.ts';
 import { type Command, decodeCommand, encodeCommand, MalformedFrame } from '../../protocol/mod.ts';
@@ -8,19 +8,22 @@ import type { Address, Connection, ConnectionEvents } from '../../runtime/mod.ts
 
 /** The body of a command is valid only during the call. */
 export interface TapListener {
-  /** Returns the command for the broker. */
-  onInput(command: Command): Command;
+  /** Returns the command for the broker, if there is one. */
+  onInput(command: Command): Command | undefined;
   /** Returns false to cut the connection. */
   onOutput(command: Command): boolean;
   onClose(): void;
 }
 
+/** `send` writes a command to the client. It returns false if that is not possible now. */
+export type Listen = (send: (command: Command) => boolean) => TapListener;
+
 export function tap(
   connection: Connection,
-  listener: TapListener,
+  listen: Listen,
   accept: (connection: Connection) => ConnectionEvents,
 ): ConnectionEvents {
-  const tapped = new TappedConnection(connection, listener);
+  const tapped = new TappedConnection(connection, listen);
   tapped.handTo(accept(tapped));
   return tapped;
 }
@@ -34,11 +37,15 @@ class TappedConnection implements Connection, ConnectionEvents {
   readonly #output = new FrameCutter();
   #events: ConnectionEvents | undefined;
 
-  constructor(inner: Connection, listener: TapListener) {
+  constructor(inner: Connection, listen: Listen) {
     this.local = inner.local;
     this.remote = inner.remote;
     this.#inner = inner;
-    this.#listener = listener;
+    this.#listener = listen((command) => {
+      const isBetweenFrames = this.#output.waitingBytes === 0;
+      if (isBetweenFrames) inner.write(encodeCommand(command));
+      return isBetweenFrames;
+    });
   }
 
   get unsentBytes(): number {
@@ -52,7 +59,7 @@ class TappedConnection implements Connection, ConnectionEvents {
         const frame = Buffer.from(buffer.subarray(start, end));
         const command = decodeCommand(frame);
         const changed = this.#listener.onInput(command);
-        frames.push(changed === command ? frame : encodeCommand(changed));
+        if (changed) frames.push(changed === command ? frame : encodeCommand(changed));
         return true;
       });
     } catch (error) {

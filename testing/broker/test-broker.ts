@@ -32,7 +32,6 @@ const NOISE_MS_MAX = 250;
 
 interface Started extends AdvanceParts {
   readonly traffic: Traffic;
-  readonly unfinished: Unfinished;
   readonly skips: Skip[];
 }
 
@@ -65,7 +64,7 @@ export class TestBroker implements BrokerCalls {
     const listen: Runtime['network']['listen'] = async ({ port }, accept) => {
       if (!own.includes(port)) return ports.listen(port, accept);
       if (start.ports !== undefined) await this.#host.call('freePorts');
-      return ports.listen(port, (connection) => tap(connection, traffic.listen(), accept));
+      return ports.listen(port, (connection) => tap(connection, traffic.listen, accept));
     };
     const { config, given } = configOf(brokerSchema, {
       folder,
@@ -90,7 +89,6 @@ export class TestBroker implements BrokerCalls {
       skips,
       countEvents: () => traffic.count + broker.store.appendedEnd,
       isDiskBusy: () => disk.isBusy(),
-      hasUnfinished: () => !unfinished.isEmpty,
       turnOfOthers: () => this.#host.call('turn', clock.skippedMs),
       waitMsMax: settings.handlerWaitMs + NOISE_MS_MAX,
     };

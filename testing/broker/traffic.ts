@@ -8,7 +8,8 @@ import {
   responseCodes,
 } from '../../protocol/mod.ts';
 import { type RequestName, SENDS, type Times, translateTimes } from './client-times.ts';
-import type { TapListener } from './tap.ts';
+import { Progress } from './progress.ts';
+import type { Listen } from './tap.ts';
 import type { Request, Unfinished } from './unfinished.ts';
 
 const NAMES = namesByCode(brokerRequests);
@@ -37,12 +38,13 @@ export class Traffic {
   }
 
   /** Call it for each new connection. */
-  listen(): TapListener {
+  readonly listen: Listen = (send) => {
     const open = new Map<number, Request>();
-    const client = {};
+    const client = new Progress(send, (place) => this.#unfinished.onProgress(place));
     this.#open.add(open);
     return {
       onInput: (command) => {
+        if (client.takeAnswer(command)) return undefined;
         this.count++;
         const name = isResponse(command) ? undefined : NAMES.get(command.code);
         if (name === undefined) return command;
@@ -68,7 +70,7 @@ export class Traffic {
         this.#unfinished.forget(client);
       },
     };
-  }
+  };
 
   #translate(name: RequestName, command: Command): Command {
     const changes = translateTimes(name, command.fields, this.#readTimes());

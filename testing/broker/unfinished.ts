@@ -2,7 +2,7 @@
  * The messages and transaction checks that clients have got, and have not answered yet. The clock must
  * wait for them: if it skipped while a handler is about to fail, the retry would start after the skip.
  *
- * Some are never answered, such as those of a broadcasting consumer. So each counts only for `waitMs`.
+ * Some are never answered. So each counts only for `waitMs`.
  */
 import { batchAck } from '../../protocol/bodies/mod.ts';
 import {
@@ -14,17 +14,20 @@ import {
 } from '../../protocol/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import type { RequestName } from './client-times.ts';
+import type { Progress } from './progress.ts';
+
+/** One for each connection. */
+type Client = Pick<Progress, 'ask'>;
 
 export interface Request {
   readonly name: RequestName;
   readonly fields: WireFields;
-  /** Stands for the connection. */
-  readonly client: object;
+  readonly client: Client;
 }
 
 interface Work {
   readonly kind: 'pull' | 'pop' | 'check';
-  readonly client: object;
+  readonly client: Client;
   readonly sinceMs: number;
   readonly group?: string | undefined;
   /** A proxy gives its pops no born time. */
@@ -66,7 +69,7 @@ export class Unfinished {
   }
 
   /** For a request of the broker to a client. */
-  onQuestion({ code }: Command, client: object): void {
+  onQuestion({ code }: Command, client: Client): void {
     if (code !== clientRequests.CHECK_TRANSACTION_STATE.code) return;
     this.#all.add({ kind: 'check', client, sinceMs: this.#clock.monotonicMs() });
   }
@@ -75,11 +78,22 @@ export class Unfinished {
     if (name === 'END_TRANSACTION') this.#finish(({ kind }) => kind === 'check', 1);
     else if (name === 'CONSUMER_SEND_MSG_BACK') this.#finishSentBack(fields);
     else if (name === 'BATCH_ACK_MESSAGE') this.#finishBatch(body);
-    else if ('commitOffset' in fields) this.#finishCommitted(fields);
+    else if ('commitOffset' in fields) this.onProgress(fields);
     else if ('extraInfo' in fields) this.#finishPopped(fields['consumerGroup'], 1);
   }
 
-  forget(client: object): void {
+  /** Consumers that pull commit only every few seconds. Their answers come to `onProgress`. */
+  askConsumers(): void {
+    for (const { client, group = '', kind } of this.#all) if (kind === 'pull') client.ask(group);
+  }
+
+  /** `fields` are those of a commit. */
+  onProgress(fields: WireFields): void {
+    const [queue, end] = [queueOf(fields), Number(fields['commitOffset'])];
+    this.#finish(({ place }) => place?.queue === queue && place.offset < end);
+  }
+
+  forget(client: Client): void {
     this.#finish((work) => work.client === client);
   }
 
@@ -96,11 +110,6 @@ export class Unfinished {
   #finishSentBack(fields: WireFields): void {
     const logOffset = Number(fields['offset']);
     this.#finish(({ group, place }) => group === fields['group'] && place?.logOffset === logOffset);
-  }
-
-  #finishCommitted(fields: WireFields): void {
-    const [queue, end] = [queueOf(fields), Number(fields['commitOffset'])];
-    this.#finish(({ place }) => place?.queue === queue && place.offset < end);
   }
 
   #finishBatch(body: Buffer): void {

@@ -28,6 +28,7 @@ beforeAll(async () => {
     topics: {
       pulled: {},
       slow: {},
+      quick: {},
       popped: {},
       http: {},
       places: {},
@@ -97,9 +98,30 @@ test('the clock waits for a handler that is still running', async () => {
   expect(attempts).toEqual([0, 1, 2]);
 });
 
+test('the clock does not wait for the next commit of a consumer that has finished', async () => {
+  let count = 0;
+  await using _consumer = await Consumer.start({
+    nameServers,
+    group: 'quick',
+    subscriptions: { quick: '*' },
+    onMessage: () => sleep(20).then(() => void count++),
+  });
+  for (let minutes = 1; minutes <= 6; minutes++) {
+    await producer.send({ topic: 'quick', body: 'good', delayMs: minutes * MINUTE });
+  }
+  const startMs = performance.now();
+  await cluster.advance('6m');
+  // It commits every five seconds.
+  expect([count, performance.now() - startMs < 15_000]).toEqual([6, true]);
+});
+
 test('a POP consumer gets its retries, and then the message is a dead letter', async () => {
   const { attempts, options } = failing('popped', 50);
-  await using _consumer = await PopConsumer.start({ ...options, retriesMax: 2, retryDelayMs: HOUR });
+  await using _consumer = await PopConsumer.start({
+    ...options,
+    retriesMax: 2,
+    retryDelayMs: HOUR,
+  });
   await producer.send({ topic: 'popped', body: 'bad' });
   await cluster.advance('59m');
   expect(attempts).toEqual([0]);
@@ -158,7 +180,8 @@ test('a handler that never ends holds the clock only for a while, and its messag
 });
 
 test("a gRPC client's delivery time counts from its own clock, and its handles expire", async () => {
-  const options = { endpoints: cluster.endpoints, logger: { ...log, debug: log.info } };
+  const logger = { ...log, debug: () => undefined };
+  const options = { endpoints: cluster.endpoints, namespace: '', logger };
   const sender = new grpc.Producer(options);
   const consumer = new grpc.SimpleConsumer({
     ...options,
@@ -278,7 +301,10 @@ const LEVELS = new Map([5, 6, 7, 9, 14].map((level) => [level - 4, level]));
 
 test('after any sends and skips, exactly the due messages are visible, in the order of their times', async () => {
   const kinds = fc.constantFrom('delayMs', 'deliverAt', 'delayLevel', 'advance');
-  const steps = fc.array(fc.tuple(kinds, fc.constantFrom(...LEVELS.keys())), { minLength: 8, maxLength: 20 });
+  const steps = fc.array(fc.tuple(kinds, fc.constantFrom(...LEVELS.keys())), {
+    minLength: 8,
+    maxLength: 20,
+  });
   const dueOf = new Map<string, number>();
   let now = 0;
   const property = fc.asyncProperty(steps, async (all) => {
@@ -297,5 +323,8 @@ test('after any sends and skips, exactly the due messages are visible, in the or
       expect((await visibleIn('mixed')).map((body) => dueOf.get(body))).toEqual(due);
     }
   });
-  await fc.assert(property, { numRuns: byLevel({ quick: 4, search: 50 }), endOnFailure: true });
+  await fc.assert(property, {
+    numRuns: byLevel({ quick: 4, gate: 4, search: 50 }),
+    endOnFailure: true,
+  });
 });

@@ -25,7 +25,8 @@ function isRunning(pid: number): boolean {
 function watch(owner: Running, folder: string, processes: number) {
   const pids = childrenOf(owner.pid);
   expect([pids.length, readdirSync(folder).length]).toEqual([processes, 1]);
-  const gone = () => expect.poll(() => [pids.filter(isRunning), readdirSync(folder)]).toEqual([[], []]);
+  const gone = () =>
+    expect.poll(() => [pids.filter(isRunning), readdirSync(folder)]).toEqual([[], []]);
   return { pids, gone };
 }
 
@@ -80,7 +81,8 @@ test('gantry up --test prints its addresses, is controlled by HTTP, and leaves n
   const { controlUrl, httpUrl } = JSON.parse(line) as Record<'controlUrl' | 'httpUrl', string>;
   const { gone } = watch(up, scratch.path, 2);
   const post = async (url: string) => (await fetch(url, { method: 'POST', body: 'hi' })).status;
-  const read = async (topic: string) => (await fetch(`${controlUrl}/messages?topic=${topic}`)).json();
+  const read = async (topic: string) =>
+    (await fetch(`${controlUrl}/messages?topic=${topic}`)).json();
 
   expect(await post(`${httpUrl}/v1/topics/later/messages?delayMs=1800000`)).toBe(200);
   expect(await read('later')).toEqual({ messages: [] });
@@ -104,7 +106,7 @@ test('gantry up --test ends when the process that has started it is killed', asy
   await using owner = new Running(command, { env: { TMPDIR: scratch.path } });
   await owner.seen(/controlUrl/);
   const { gone } = watch(owner, scratch.path, 3);
-  await owner.stop('SIGKILL');
+  expect(await owner.stop('SIGKILL')).toMatchObject({ signal: 'SIGKILL' });
   await gone();
 });
 

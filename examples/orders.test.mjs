@@ -3,7 +3,7 @@
 //
 //   node --test orders.test.mjs
 //
-// For Vitest, import `test` from 'vitest' instead.
+// The consumer warns about each failed charge. For Vitest, import `test` from 'vitest' instead.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Consumer, Producer } from 'gantry';

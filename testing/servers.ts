@@ -62,12 +62,12 @@ export function logOf(role: string, showsAll: boolean, common: Facts = {}): Log 
 
 export async function awaitReady(
   clock: Clock,
-  role: string,
-  isReady: () => boolean,
+  part: string,
+  isReady: () => boolean | Promise<boolean>,
 ): Promise<void> {
   const endMs = clock.monotonicMs() + READY_MS_MAX;
-  while (!isReady()) {
-    if (clock.monotonicMs() > endMs) refuse(`its ${role} is not ready after ${READY_MS_MAX} ms`);
+  while (!(await isReady())) {
+    if (clock.monotonicMs() > endMs) refuse(`its ${part} is not ready after ${READY_MS_MAX} ms`);
     await sleep(clock, READY_POLL_MS);
   }
 }

@@ -9,9 +9,7 @@ import {
   readEntities,
   topicName,
 } from '../../manifest/mod.ts';
-import { sleep } from '../../runtime/mod.ts';
-
-const ROUTE_POLL_MS = 2;
+import { awaitReady } from '../servers.ts';
 
 /** Throws a `ManifestError`. */
 export function entitiesOf(manifests: readonly ManifestText[]): Entities {
@@ -30,6 +28,8 @@ export async function createEntities(connection: Connection, entities: Entities)
   await applyManifests(await previewManifests(connection, entities), () => undefined);
   const { admin, runtime } = connection;
   for (const topic of entities.all.filter((entity) => entity.kind === 'Topic')) {
-    while (!(await admin.findRoute(topicName(topic)))) await sleep(runtime.clock, ROUTE_POLL_MS);
+    const name = topicName(topic);
+    const hasRoute = async () => (await admin.findRoute(name)) !== undefined;
+    await awaitReady(runtime.clock, `topic "${name}"`, hasRoute);
   }
 }

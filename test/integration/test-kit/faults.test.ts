@@ -63,7 +63,10 @@ test('a send whose answer is lost is stored, and its sender does not know', asyn
 
 test("a real cluster's manifests fit, and wrong calls are refused", async () => {
   const file = fileURLToPath(new URL('../../../examples/topics.yaml', import.meta.url));
-  await using cluster = await startTestCluster({ manifests: [file] });
+  await using cluster = await startTestCluster({
+    manifests: [file],
+    topics: { closed: { permission: 'None' } },
+  });
   expect(await cluster.messages('prices')).toEqual([]);
   expect(await cluster.deadLetters('workers')).toEqual([]);
   await expect(cluster.messages('price')).rejects.toThrow('Cannot find topic "price"');

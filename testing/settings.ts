@@ -1,8 +1,13 @@
 /** The options of a test cluster with their defaults, as its processes get them. */
 import { readFileSync } from 'node:fs';
-import type { ManifestText } from '../manifest/mod.ts';
 import { CommandError } from '../runtime/command/mod.ts';
 import type { ServerConfig, TestClusterOptions } from './options.ts';
+
+/** Not imported from `manifest/`, because the installed types must not lead to its libraries. */
+export interface ManifestText {
+  readonly file: string;
+  readonly text: string;
+}
 
 export interface Settings {
   readonly manifests: readonly ManifestText[];

@@ -9,11 +9,10 @@ import type { ChildProcess } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { setImmediate } from 'node:timers';
 import type { ReceivedMessage } from '../client/mod.ts';
-import type { ManifestText } from '../manifest/mod.ts';
 import { type Addresses, type HostCalls, Line, LineClosed, type TestCalls } from './line.ts';
 import type { Duration, TestClusterOptions } from './options.ts';
 import { forkServers, whenEnded } from './processes.ts';
-import { settingsOf } from './settings.ts';
+import { type ManifestText, settingsOf } from './settings.ts';
 
 /** A name server, a broker and a proxy on free ports of 127.0.0.1. Its calls run one after another. */
 export interface TestCluster extends AsyncDisposable {

@@ -17,9 +17,13 @@ function send(bornMs: number, name: string, value: number) {
 }
 
 test("whatever the sender's clock shows, its delay is never longer, and at most a second shorter", async () => {
-  const clocks = fc.oneof(fc.integer({ min: -2000, max: 2000 }), fc.integer());
+  const clocks = fc.oneof(
+    fc.integer({ min: -2000, max: 2000 }),
+    fc.integer(),
+    fc.constant(-REAL_MS),
+  );
   await fc.assert(
-    fc.property(clocks, fc.nat(), (aheadMs, delayMs) => {
+    fc.property(clocks, fc.integer({ min: 1 }), (aheadMs, delayMs) => {
       const bornMs = REAL_MS + aheadMs;
       const sent = send(bornMs, PROPERTY.TIMER_DELIVER_MS, bornMs + delayMs);
       const earlyMs = REAL_MS + times.skippedMs + delayMs - sent.value;

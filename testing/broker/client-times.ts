@@ -64,14 +64,15 @@ function skippedAt(timeMs: number, { realMs, skips }: Times): number {
   return timeMs > realMs ? 0 : (skips.findLast(({ atMs }) => atMs <= timeMs)?.skippedMs ?? 0);
 }
 
-/** The born time shows the sender's clock, even if that is a fake one. */
+/** The born time shows the sender's clock, even a fake one. That of `node:test` begins at 0. */
 function translateSend(
   fields: WireFields,
   names: Record<'born' | 'properties', string>,
   { realMs, skippedMs }: Times,
 ): Record<string, string> {
   const bornMs = Number(fields[names.born]);
-  const behindMs = bornMs > 0 ? realMs - bornMs : 0;
+  if (!Number.isSafeInteger(bornMs)) return {};
+  const behindMs = realMs - bornMs;
   const shiftMs = skippedMs + (behindMs >= 0 && behindMs <= TRANSIT_MS_MAX ? 0 : behindMs);
   if (shiftMs === 0) return {};
   const properties = parseProperties(fields[names.properties] ?? '');
@@ -82,7 +83,7 @@ function translateSend(
     changes[names.properties] = formatProperties(properties);
   }
   // With this property, the broker refuses a commit that comes too long after the born time.
-  if (properties.has(PROPERTY.CHECK_IMMUNITY_TIME_SECONDS) && bornMs > 0) {
+  if (properties.has(PROPERTY.CHECK_IMMUNITY_TIME_SECONDS)) {
     changes[names.born] = String(bornMs + shiftMs);
   }
   return changes;

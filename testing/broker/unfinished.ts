@@ -36,9 +36,6 @@ interface Work {
   readonly place?: { readonly queue: string; readonly offset: number; readonly logOffset: number };
 }
 
-const PULLS: readonly RequestName[] = ['PULL_MESSAGE', 'LITE_PULL_MESSAGE'];
-const POPS: readonly RequestName[] = ['POP_MESSAGE', 'POP_LITE_MESSAGE'];
-
 export class Unfinished {
   readonly #clock: Pick<Clock, 'monotonicMs'>;
   readonly #waitMs: number;
@@ -55,10 +52,10 @@ export class Unfinished {
     return this.#all.size === 0;
   }
 
-  onAnswer({ client, fields, name }: Request, { body }: Command): void {
+  onAnswer({ client, fields }: Request, { body }: Command): void {
     const group = fields['consumerGroup'];
-    const isPull = PULLS.includes(name) && group !== TOOLS_GROUP;
-    if (!isPull && !POPS.includes(name)) return;
+    const isPull = 'commitOffset' in fields && group !== TOOLS_GROUP;
+    if (!isPull && !isPop(fields)) return;
     this.#dropOld();
     const isOfProxy = fields['bornTime'] === '0';
     const common = { client, group, isOfProxy, sinceMs: this.#clock.monotonicMs() };
@@ -102,7 +99,7 @@ export class Unfinished {
    * once. Such a message came through the proxy, and its group is not asking for more.
    */
   forgetReceived(open: readonly Request[]): void {
-    const pops = open.filter(({ name }) => POPS.includes(name));
+    const pops = open.filter(({ fields }) => isPop(fields));
     const asking = new Set(pops.map(({ fields }) => fields['consumerGroup']));
     this.#finish(({ group, isOfProxy = false }) => isOfProxy && !asking.has(group));
   }
@@ -136,6 +133,10 @@ export class Unfinished {
       this.#all.delete(work);
     }
   }
+}
+
+function isPop(fields: WireFields): boolean {
+  return 'invisibleTime' in fields && 'pollTime' in fields;
 }
 
 function queueOf({ consumerGroup, queueId, topic }: WireFields): string {

@@ -276,7 +276,7 @@ test('messages age by the skipped time', async () => {
   await expect.poll(() => visibleIn('brief')).toEqual([]);
 });
 
-test.each([2001, 2101])('clients work with fake timers, and a date in %i', async (year) => {
+test.each([1970, 2101])('clients work with fake timers, and a date in %i', async (year) => {
   vi.useFakeTimers({ now: Date.UTC(year, 0) });
   const body = String(year);
   const got: string[] = [];

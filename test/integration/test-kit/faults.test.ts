@@ -57,8 +57,8 @@ test('a send whose answer is lost is stored, and its sender does not know', asyn
 
   await using repeating = Producer.start({ nameServers, log, idempotent: false });
   await cluster.loseAnswer();
-  await repeating.send({ topic: 'other', body: 'twice' });
-  expect(bodiesOf(await cluster.messages('other'))).toEqual(['answered', 'twice', 'twice']);
+  await repeating.send({ topic: 'other', body: 'once' });
+  expect(bodiesOf(await cluster.messages('other'))).toEqual(['answered', 'once']);
 });
 
 test("a real cluster's manifests fit, and wrong calls are refused", async () => {

@@ -1,8 +1,8 @@
 /** What an application needs of a client library. Each kind of client is one row of `clients.ts`. */
-import type { ClientOptions } from '../../client/mod.ts';
+import type { ClientOptions, OffsetStore, ProducerOptions } from '../../client/mod.ts';
 import type { Credentials } from '../../protocol/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
-import type { Acknowledged, Place } from '../history/events.ts';
+import type { Acknowledged, Place, Refused } from '../history/events.ts';
 
 /** How clients reach a cluster. */
 export interface Access {
@@ -13,6 +13,7 @@ export interface Access {
   readonly credentials?: Credentials | undefined;
   /** For our Node client, instead of its defaults. */
   readonly nodeOptions?: Partial<ClientOptions>;
+  readonly nodeProducerOptions?: Partial<ProducerOptions>;
 }
 
 export interface Outgoing {
@@ -25,13 +26,22 @@ export interface Outgoing {
 }
 
 export type Outcome =
-  | ({ readonly isAcknowledged: true } & Pick<Acknowledged, 'place' | 'isPending'>)
-  | { readonly isAcknowledged: false; readonly isNotStored: boolean; readonly reason: string };
+  ({ readonly isAcknowledged: true } & Pick<Acknowledged, 'place' | 'isPending'>) | Refusal;
+
+export interface Refusal extends Pick<Refused, 'isRolledBack'> {
+  readonly isAcknowledged: false;
+  readonly isNotStored: boolean;
+  readonly reason: string;
+}
 
 export interface ProducingClient {
   /** Never rejects. */
   send(message: Outgoing): Promise<Outcome>;
   close(): Promise<void>;
+  /** Only our Node client has this and `startSuccessor`. */
+  flush?(): Promise<void>;
+  /** Starts another client of the same application. */
+  startSuccessor?(): ProducingClient | Promise<ProducingClient>;
 }
 
 export interface Membership {
@@ -45,19 +55,35 @@ export interface Membership {
   readonly followsGroup?: boolean | undefined;
   /** An HTTP consumer then pauses so long before each receive, and lets no receive wait. */
   readonly pauseMs?: number | undefined;
+  /** For our Node client: how many messages it handles at a time. */
+  readonly concurrency?: number | undefined;
+  /** For our Node client: so many loops take its messages. By default it has a handler. */
+  readonly loops?: number | undefined;
+  /** For our Node client: it broadcasts, and keeps its offsets here. */
+  readonly offsets?: OffsetStore | undefined;
+}
+
+/** What our Node client tells a handler. */
+export interface Turn {
+  readonly retries: number;
+  /** Aborted when the client gives the message up. A handler may then reject. */
+  readonly signal: AbortSignal;
 }
 
 /** Resolves with whether the message is done. Otherwise it must come again. */
-export type Handler = (body: string, place?: Place) => Promise<boolean>;
+export type Handler = (body: string, place?: Place, turn?: Turn) => Promise<boolean>;
 
 export interface ConsumingClient {
   close(): Promise<void>;
+  /** Only our Node client has this and `resume`. */
+  pause?(): void;
+  resume?(): void;
 }
 
 export function expressionOf({ tags }: Membership): string {
   return tags?.join('||') ?? '*';
 }
 
-export function refusal(reason: unknown, isNotStored: boolean): Outcome {
+export function refusal(reason: unknown, isNotStored: boolean): Refusal {
   return { isAcknowledged: false, isNotStored, reason: String(reason) };
 }

@@ -1,7 +1,7 @@
 /** An application that is a member of a consumer group, and writes what it gets. */
 import { sleep } from '../../runtime/mod.ts';
 import type { Write } from '../history/events.ts';
-import type { Access, ConsumingClient, Handler, Membership } from './client.ts';
+import type { Access, ConsumingClient, Handler, Membership, Turn } from './client.ts';
 import { type ConsumerKind, type ConsumerName, consumerKinds } from './clients.ts';
 
 export interface ReceivingPlan extends Membership {
@@ -14,6 +14,10 @@ export interface ReceivingPlan extends Membership {
   readonly isMoody?: boolean | undefined;
   /** For each entry that appears here, a handler hangs for so many milliseconds, and then fails. */
   readonly hangsMs?: number[] | undefined;
+  /** How long the next handler works. With this, the history also has the begin of each handler. */
+  readonly workMs?: (() => number) | undefined;
+  /** A handler that still works throws when its signal is aborted. */
+  readonly obeysSignal?: boolean | undefined;
   /** The handler fails at these messages, however often they come. */
   readonly refuses?: ((id: string) => boolean) | undefined;
 }
@@ -46,16 +50,26 @@ export async function startReceiving(
     if (isOrdered) mayFailFromMs = clock.wallMs() + BETWEEN_ORDERED_FAILURES_MS;
     return true;
   };
-  const handle: Handler = async (body, place) => {
+  const drawSlowMs = (): number => {
+    if (!isMoody || clock.wallMs() < maySleepFromMs || random.below(SLOW.oneIn) > 0) return 0;
+    maySleepFromMs = clock.wallMs() + SLOW.betweenMs;
+    return random.below(SLOW.msMax);
+  };
+  /** Returns for how long the handler works. */
+  const begin = (id: string, turn: Turn | undefined): number => {
+    if (plan.workMs === undefined || turn === undefined) return drawSlowMs();
+    write({ type: 'began', id, group, member, retries: turn.retries });
+    return drawSlowMs() + plan.workMs();
+  };
+  const handle: Handler = async (body, place, turn) => {
     const [id = ''] = body.split(' ', 1);
-    if (isMoody && clock.wallMs() >= maySleepFromMs && random.below(SLOW.oneIn) === 0) {
-      maySleepFromMs = clock.wallMs() + SLOW.betweenMs;
-      await sleep(clock, random.below(SLOW.msMax));
-    }
+    const signal = plan.obeysSignal ? turn?.signal : undefined;
+    const workMs = begin(id, turn);
+    if (workMs > 0) await sleep(clock, workMs, signal);
     const hangMs = plan.hangsMs?.shift();
     const hasFailed = hangMs !== undefined || plan.refuses?.(id) === true || fails(id);
     write({ type: 'delivered', id, group, member, place, ...(hasFailed && { hasFailed }) });
-    if (hangMs !== undefined) await sleep(clock, hangMs);
+    if (hangMs !== undefined) await sleep(clock, hangMs, signal);
     return !hasFailed;
   };
   const askedMs = clock.wallMs();
@@ -63,6 +77,7 @@ export async function startReceiving(
   const promised = { tags, isOrdered, withinMs, recentMs };
   write({ type: 'subscribed', group, member, topic, from, askedMs, ...promised });
   return {
+    ...(client.pause && { pause: () => client.pause?.(), resume: () => client.resume?.() }),
     async close() {
       await client.close();
       write({ type: 'left', member });

@@ -1,10 +1,14 @@
 import { expect, test } from 'vitest';
-import { check, RECOVERY_MS, type Rule, STUCK_MS } from './checker.ts';
+import { RECOVERY_MS } from './calm.ts';
+import { check, type Rule, STUCK_MS } from './checker.ts';
 import {
   at,
+  begins,
   changes,
   fault,
+  flushes,
   got,
+  hinders,
   joins,
   reports,
   type Story,
@@ -18,6 +22,10 @@ const k = { key: 'k' };
 const paid = { tag: 'paid' };
 const ordered = joins({ isOrdered: true });
 const prompt = joins({ withinMs: 1000 });
+
+const refusedSure: Story = [send('x', { isSure: true }), { type: 'refused', id: 'x' }];
+const sent: Story = [joins(), ...stored('x')];
+const retried: Story = [begins('x', 1), got('x')];
 
 const twoFilters: Story = [joins({ tags: ['placed'] }), joins({ member: 'two' })];
 /** The second member starts while no send is acknowledged. */
@@ -47,6 +55,27 @@ const broken: [Rule, string, Story][] = [
     'late',
     'in a harmless fault',
     [prompt, ...stored('x'), 1000, fault({ isHarmless: true }), got('x')],
+  ],
+  ['late', 'after a pause', [prompt, ...stored('x'), 500, hinders('paused', 0), 1100, got('x')]],
+  [
+    'late',
+    'while another group is paused',
+    [prompt, ...stored('x'), 1000, hinders('paused', 0, { group: 'audit' }), got('x')],
+  ],
+  ['unflushed', 'without a result', [...stored('x'), send('y'), flushes(2)]],
+  ['unflushed', 'with a later result', [send('x'), flushes(1), { type: 'acknowledged', id: 'x' }]],
+  ['refused', 'in a stall', [...refusedSure, hinders('stalled', 0, { group: undefined })]],
+  ['refused', 'in a harmless fault', [...refusedSure, fault({ isHarmless: true })]],
+  ['refused', 'long after a fault', [fault(), RECOVERY_MS, ...refusedSure]],
+  ['refused', 'after a short recovery', [fault({ recoveryMs: 10 }), 10, ...refusedSure]],
+  ['refused', 'before a fault', [...refusedSure, fault({ askedMs: 2 })]],
+  ['unpaused', 'a handler begins', [...sent, begins('x'), hinders('paused', 2), got('x')]],
+  ['retry spent', 'by a close', [...sent, begins('x'), hinders('replaced', 3), ...retried]],
+  ['retry spent', 'by a short stall', [...sent, 5000, hinders('stalled', 3), ...retried]],
+  [
+    'retry spent',
+    'twice for one failure',
+    [...sent, got('x', { hasFailed: true }), begins('x', 2), got('x')],
   ],
   ['early', 'before it is due', [joins(), ...stored('x', { dueMs: 100 }), got('x')]],
   ['disordered', 'one key', [ordered, ...stored('x', k), ...stored('y', k), got('y'), got('x')]],
@@ -88,6 +117,18 @@ const allowed: [string, Story][] = [
   ['a group without members', [joins(), { type: 'left', member: 'one' }, ...stored('x')]],
   ['a message that nobody wants', [joins({ tags: ['placed'] }), ...stored('x', paid)]],
   ['a member that has yet to reach a broker', [...startInOutage(5000), ...stored('x', paid)]],
+  ['a wait in a pause', [prompt, ...stored('x'), 5000, hinders('paused', 0), got('x')]],
+  ['a send that began after the call of flush', [...stored('x'), send('y'), flushes(1)]],
+  ['a refusal after a fault', [fault(), ...refusedSure]],
+  ['a rollback', [send('x', { isSure: true }), { type: 'refused', id: 'x', isRolledBack: true }]],
+  ['a handler that ends in a pause', [...sent, begins('x'), got('x'), hinders('paused', 3)]],
+  [
+    'a handler beside a paused member',
+    [...sent, begins('x'), got('x'), hinders('paused', 0, { client: 'two' })],
+  ],
+  ['a retry after a failure', [...sent, got('x', { hasFailed: true }), ...retried]],
+  ['a retry after a fault', [...sent, fault(), ...retried]],
+  ['a retry after a long stall', [...sent, 30_000, hinders('stalled', 3), ...retried]],
   ['a wait after a fault', [prompt, ...stored('x'), fault(), RECOVERY_MS, got('x')]],
   [
     'two keys in any order',

@@ -2,9 +2,12 @@
  * Judges a history by the guarantees, one row for each rule. It imports nothing of the product, so a
  * simulated run, real processes and Kubernetes are judged alike.
  */
+import { hinderedMs, longestCalmMs } from './calm.ts';
+import { findCostlyGiveUps, findRefusals, findUnflushed, findUnpaused } from './client-rules.ts';
 import { findLostKeys } from './compacted-keys.ts';
 import type { Event, EventOf } from './events.ts';
 import {
+  about,
   type Debt,
   type Finding,
   History,
@@ -22,8 +25,6 @@ export interface Violation extends Finding {
 
 /** How far the clocks of two processes may differ. */
 const SKEW_MS = 5;
-/** After a disturbance, clients may wait this long for a new route, a lock or a hidden message. */
-export const RECOVERY_MS = 60_000;
 /** A group is stuck if a message has waited for this long. Clients' own timers are shorter. */
 export const STUCK_MS = 100_000;
 
@@ -36,10 +37,12 @@ const rules = {
   /** Without a fault, it comes within the time that the subscription names. */
   *late(history) {
     for (const debt of history.debts) {
-      const { withinMs } = debt.subscription.first;
+      const { group, withinMs } = debt.subscription.first;
       if (withinMs === undefined || debt.attempt === undefined) continue;
       if (debt.message.acknowledged.isPending) continue;
-      const waitedMs = longestCalmMs(history, debt.dueMs, debt.attempt.atMs);
+      const wait = { group, fromMs: debt.dueMs, untilMs: debt.attempt.atMs };
+      if (wait.untilMs - wait.fromMs <= withinMs) continue;
+      const waitedMs = longestCalmMs(history, wait) - hinderedMs(history, wait);
       if (waitedMs > withinMs) yield findingOf(debt, `waited ${Math.round(waitedMs)} ms`);
     }
   },
@@ -80,6 +83,18 @@ const rules = {
       yield about(message, `is at ${places.join(' and ')}`);
     }
   },
+
+  /** A send that was started before `flush` or `close` has its result when that resolves. */
+  unflushed: findUnflushed,
+
+  /** A calm cluster takes each send, where that is promised: also in a burst, a stall or a close. */
+  refused: findRefusals,
+
+  /** No handler begins while its member is paused. */
+  unpaused: findUnpaused,
+
+  /** In a calm cluster, only the failure of a handler costs a retry. */
+  'retry spent': findCostlyGiveUps,
 
   /** A place never gets another message. */
   *replaced(history) {
@@ -262,24 +277,6 @@ function listWaiting(history: History, answer: EventOf<'reported'>, waitedMs: nu
       (attempt?.atMs ?? Infinity) > answer.atMs &&
       !history.mayBeGone(message, answer.atMs),
   );
-}
-
-function longestCalmMs(history: History, fromMs: number, untilMs: number): number {
-  let calmFromMs = fromMs;
-  let longestMs = 0;
-  const disturbances = history
-    .all('disturbed')
-    .filter((it) => !it.isHarmless)
-    .toSorted((a, b) => a.askedMs - b.askedMs);
-  for (const { askedMs, atMs } of disturbances) {
-    longestMs = Math.max(longestMs, Math.min(askedMs, untilMs) - calmFromMs);
-    calmFromMs = Math.max(calmFromMs, atMs + RECOVERY_MS);
-  }
-  return Math.max(longestMs, untilMs - calmFromMs);
-}
-
-function about(message: Message, text: string): Finding {
-  return { text: `${message.send.id} of ${message.send.topic} ${text}`, messages: [message] };
 }
 
 function findingOf({ message, subscription }: Debt, text: string): Finding {

@@ -30,6 +30,8 @@ export interface Send {
   readonly keepsOrder?: boolean | undefined;
   /** The client promises to store it in one place only. */
   readonly isOnce?: boolean | undefined;
+  /** The client promises that only a disturbance of the cluster makes it fail. */
+  readonly isSure?: boolean | undefined;
   /** Its sender has no right to send it. */
   readonly isForbidden?: boolean | undefined;
 }
@@ -48,7 +50,18 @@ export interface Refused {
   readonly id: string;
   /** It must never be delivered: the answer says so, or it was rolled back or recalled. */
   readonly isNotStored?: boolean | undefined;
+  /** The application has decided to roll it back. */
+  readonly isRolledBack?: boolean | undefined;
   readonly reason?: string | undefined;
+}
+
+/** A call that waits for started sends has resolved. */
+export interface Flushed {
+  readonly type: 'flushed';
+  readonly client: string;
+  readonly call: 'flush' | 'close';
+  /** The client had started so many sends when the call was made. */
+  readonly sends: number;
 }
 
 /** Written when a member has started, or when its first receive is answered. */
@@ -76,6 +89,16 @@ export interface Subscribed {
 export interface Left {
   readonly type: 'left';
   readonly member: string;
+}
+
+/** A handler has begun. If it gives the message up at its client's signal, no delivery follows. */
+export interface Began {
+  readonly type: 'began';
+  readonly id: string;
+  readonly group: string;
+  readonly member: string;
+  /** How many retries the message has had, as the client says. */
+  readonly retries: number;
 }
 
 /** Written before the member acknowledges or commits the message. */
@@ -143,25 +166,41 @@ export interface Disturbed {
   readonly askedMs: number;
   /** No client may have to wait because of it, so time limits do count. */
   readonly isHarmless?: boolean | undefined;
+  /** How long clients may feel it after the event; by default a minute. */
+  readonly recoveryMs?: number | undefined;
   /** The guarantees allow it to lose what was acknowledged from this time until the event. */
   readonly losesFromMs?: number | undefined;
   /** From now on, messages go once they are read. A later group is owed none from before its start. */
   readonly removesRead?: boolean | undefined;
 }
 
+/** What an application did to its own client, from `askedMs` until the event. */
+export interface Hindered {
+  readonly type: 'hindered';
+  readonly what: 'replaced' | 'paused' | 'stalled' | 'overloaded';
+  /** A sender or a member. */
+  readonly client: string;
+  /** That of a member. */
+  readonly group?: string | undefined;
+  readonly askedMs: number;
+}
+
 export type Happening =
   | Send
   | Acknowledged
   | Refused
+  | Flushed
   | Subscribed
   | Left
+  | Began
   | Delivered
   | Listed
   | Changed
   | Seen
   | Reported
   | Reread
-  | Disturbed;
+  | Disturbed
+  | Hindered;
 
 export type Timed<T> = T & { readonly atMs: number };
 export type Event = Timed<Happening>;

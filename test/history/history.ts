@@ -171,6 +171,10 @@ export class History {
   }
 }
 
+export function about(message: Message, text: string): Finding {
+  return { text: `${message.send.id} of ${message.send.topic} ${text}`, messages: [message] };
+}
+
 export function wants({ tags }: EventOf<'subscribed'>, { tag }: EventOf<'send'>): boolean {
   return tags === undefined || (tag !== undefined && tags.includes(tag));
 }

@@ -16,6 +16,19 @@ export const stored = (
 export const got = (id: string, more: Partial<events.Delivered> = {}): events.Delivered => {
   return { type: 'delivered', id, group: 'billing', ...more };
 };
+export const begins = (id: string, retries = 0): events.Began => {
+  return { type: 'began', id, group: 'billing', member: 'one', retries };
+};
+export const flushes = (sends: number): events.Flushed => {
+  return { type: 'flushed', client: 'shop', call: 'flush', sends };
+};
+export const hinders = (
+  what: events.Hindered['what'],
+  askedMs: number,
+  more: Partial<events.Hindered> = {},
+): events.Hindered => {
+  return { type: 'hindered', what, client: 'one', group: 'billing', askedMs, ...more };
+};
 export const joins = (more: Partial<events.Subscribed> = {}): events.Subscribed => {
   return {
     type: 'subscribed',

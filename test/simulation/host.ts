@@ -27,6 +27,8 @@ export interface HostOptions {
   /** Bytes of further disks, by the folder that each is mounted on. */
   readonly mounts?: VolumeSizes;
   readonly wallClock?: Partial<WallClock>;
+  /** The name of an earlier host. What cuts that one off also cuts this one off. */
+  readonly beside?: string;
   /** If absent, reads and writes of connections take no processor time. */
   readonly transferPrice?: TransferPrice;
   /**
@@ -77,7 +79,7 @@ export class Host {
     this.#mayDieOf = options.mayDieOf ?? (() => false);
     this.#transferPrice = options.transferPrice;
     this.#prng = world.prng.stream(`host ${name}`);
-    this.#machine = world.network.addMachine(name);
+    this.#machine = world.network.addMachine(options.beside ?? name);
     this.address = this.#machine.address;
     this.wallClock = { offsetMs: 0, driftPpm: 0, ...options.wallClock };
     const sizes = { [ROOT]: options.diskBytes ?? DISK_BYTES, ...options.mounts };

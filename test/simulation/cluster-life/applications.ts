@@ -2,10 +2,13 @@
 import type { Runtime } from '../../../runtime/mod.ts';
 import type { Access, ConsumingClient } from '../../applications/client.ts';
 import { type ProducerKind, type ProducerName, producerKinds } from '../../applications/clients.ts';
-import { startReceiving } from '../../applications/receiving.ts';
+import { type ReceivingPlan, startReceiving } from '../../applications/receiving.ts';
 import { Sending, type SendingPlan } from '../../applications/sending.ts';
 import type { Write } from '../../history/events.ts';
 import { type ConsumerPlan, TAGS, type TopicPlan } from './plan.ts';
+import { TroubledMember } from './troubled-member.ts';
+import { drawProducerOptions, troubleSender } from './troubled-sender.ts';
+import type { Troubles } from './troubles.ts';
 
 export interface RunningGroup {
   readonly topic: TopicPlan;
@@ -31,28 +34,37 @@ export class Applications {
   readonly oldTopics = new Set<string>();
   readonly #access: Access;
   readonly #write: Write;
+  readonly #troubles: Troubles | undefined;
   #count = 0;
 
-  constructor(access: Access, write: Write) {
+  constructor(access: Access, write: Write, troubles: Troubles | undefined) {
+    this.#troubles = troubles;
     this.#access = access;
     this.#write = write;
   }
 
   async startProducer(topic: TopicPlan, kind: ProducerName): Promise<void> {
     const name = `${kind}#${this.#count++}`;
-    const sending = await this.openProducer(topic, kind, { name });
+    const process = isOurs(kind) ? this.#troubles?.boot(name) : undefined;
+    const access = process && {
+      runtime: process.runtime,
+      nodeProducerOptions: drawProducerOptions(process),
+    };
+    const sending = await this.openProducer(topic, kind, { name }, access);
     this.producers.push({ name, sending: sending.start() });
+    if (process !== undefined) troubleSender(process, sending);
   }
 
   /** It sends only when it is told to. */
   async openProducer(
     topic: TopicPlan,
     kind: ProducerName,
-    own: Partial<SendingPlan> & Pick<Access, 'credentials'> = {},
+    own: Partial<SendingPlan> = {},
+    ownAccess: Partial<Access> = {},
   ): Promise<Sending> {
     const { isOnceIn, start }: ProducerKind = producerKinds[kind];
-    const { credentials = this.#access.credentials } = own;
-    const client = await start({ ...this.#access, credentials }, topic.name);
+    const access = { ...this.#access, ...ownAccess };
+    const client = await start(access, topic.name);
     const isOnce = isOnceIn === 'all';
     const plan = {
       name: `${kind}#${this.#count++}`,
@@ -63,9 +75,10 @@ export class Applications {
       delayMsMax: topic.type === 'DELAY' ? DELAY_MS_MAX : undefined,
       // A broker that ends while it delivers delayed messages may repeat them.
       isOnce: isOnce && topic.type !== 'DELAY',
+      isSure: isOurs(kind) && own.isForbidden !== true,
       ...own,
     };
-    return new Sending(this.#access.runtime, client, plan, this.#write);
+    return new Sending(access.runtime, client, plan, this.#write);
   }
 
   async startGroup(topic: TopicPlan, plan: ConsumerPlan): Promise<void> {
@@ -75,23 +88,37 @@ export class Applications {
   }
 
   async addMember(group: RunningGroup): Promise<void> {
-    group.members.push((await this.startMember(group, this.#access.runtime)).client);
+    group.members.push(await this.#startLasting(this.#planMember(group)));
   }
 
   /** It is not among the `members` of its group. */
-  async startMember({ topic, plan, hangsMs }: RunningGroup, runtime: Runtime) {
-    const member = `${plan.kind}#${this.#count++}`;
-    const receiving = {
-      ...plan,
-      member,
-      topic: topic.name,
+  async startMember(group: RunningGroup, runtime: Runtime) {
+    const plan = this.#planMember(group);
+    const client = await startReceiving({ ...this.#access, runtime }, plan, this.#write);
+    return { member: plan.member, client };
+  }
+
+  /** Its group is not among `groups`: brokers know no lag of it, and no change is made to it. */
+  async startBroadcast({ name: topic }: TopicPlan): Promise<void> {
+    await this.#startLasting({
+      kind: 'node',
+      group: `${topic}-broadcast`,
+      member: `node-broadcast#${this.#count++}`,
+      topic,
+      from: 'first',
+      followsGroup: true,
+      offsets: new Map(),
       withinMs: WITHIN_MS,
-      recentMs: plan.kind.startsWith('node') || this.oldTopics.has(topic.name) ? 0 : RECENT_MS,
       isMoody: true,
-      hangsMs,
-    };
-    const client = await startReceiving({ ...this.#access, runtime }, receiving, this.#write);
-    return { member, client };
+    });
+  }
+
+  /** Resolves when all clients run again. Producers rest until then, which keeps the life cheap. */
+  async endTroubles(): Promise<void> {
+    if (this.#troubles === undefined) return;
+    const sendings = this.producers.map(({ sending }) => sending);
+    await Promise.all([this.#troubles.end(), ...sendings.map((it) => it.stop())]);
+    for (const sending of sendings) sending.start();
   }
 
   async stopGroup(group: RunningGroup): Promise<void> {
@@ -104,4 +131,26 @@ export class Applications {
     const plan = { kind: 'node', group, member: group, topic, from: 'first' } as const;
     return startReceiving(this.#access, plan, this.#write);
   }
+
+  #planMember({ topic, plan, hangsMs }: RunningGroup): ReceivingPlan {
+    return {
+      ...plan,
+      member: `${plan.kind}#${this.#count++}`,
+      topic: topic.name,
+      withinMs: WITHIN_MS,
+      recentMs: isOurs(plan.kind) || this.oldTopics.has(topic.name) ? 0 : RECENT_MS,
+      isMoody: true,
+      hangsMs,
+    };
+  }
+
+  #startLasting(plan: ReceivingPlan): Promise<ConsumingClient> {
+    const process = isOurs(plan.kind) ? this.#troubles?.boot(plan.member) : undefined;
+    if (process === undefined) return startReceiving(this.#access, plan, this.#write);
+    return TroubledMember.start(process, this.#access, plan);
+  }
+}
+
+function isOurs(kind: string): boolean {
+  return kind.startsWith('node');
 }

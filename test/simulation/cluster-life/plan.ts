@@ -43,11 +43,23 @@ export interface Plan {
   readonly isOld: boolean;
   /** Seeds the choices about a compacted topic, if the life has one. */
   readonly pricesSeed?: number | undefined;
+  /** Set if the applications make trouble for their Node clients. */
+  readonly troubles?: TroublePlan | undefined;
   readonly steps: number;
+}
+
+export interface TroublePlan {
+  readonly seed: number;
+  /** The time before the first step. Some rules for clients hold only in a calm cluster. */
+  readonly calmMs: number;
+  /** This topic also has a broadcasting member. */
+  readonly broadcastTopic: string | undefined;
 }
 
 export const TAGS = ['placed', 'paid', 'refunded'];
 
+/** Enough for a message that was given up to come again, also after a retry's delay. */
+const CALM_MS = 30_000;
 const REPLICATIONS: readonly Replication[] = [
   'single',
   'single',
@@ -77,6 +89,7 @@ export function drawPlan(seed: number): Plan {
     spec,
     pricesSeed: seed % 7 === 1 && spec.hasStandby !== true ? seed : undefined,
     topics: topics.map((name) => drawTopic(root.stream(name), name)),
+    troubles: drawTroubles(root.stream('troubles'), topics),
     isOld: prng.chance(1, 3),
     steps: prng.between(2, 4),
   };
@@ -134,6 +147,16 @@ function drawSpec(prng: Prng, isSecured: boolean): ClusterSpec {
       broker: BROKER_SETTINGS,
       proxy: hasStandby ? [...proxy, 'namesrvAddr=names0:9876;west-names0:9876'] : proxy,
     },
+  };
+}
+
+/** The other lives keep clients that run for long, with their old routes and connections. */
+function drawTroubles(prng: Prng, topics: readonly string[]): TroublePlan | undefined {
+  if (prng.chance(2, 3)) return undefined;
+  return {
+    seed: prng.next(),
+    calmMs: prng.pick([0, CALM_MS]),
+    broadcastTopic: prng.chance(1, 2) ? prng.pick(topics) : undefined,
   };
 }
 

@@ -2,7 +2,8 @@
 import * as admin from '../../../admin/mod.ts';
 import { addressesOf } from '../../cluster/running-cluster.ts';
 import { isSecured } from '../../cluster/spec.ts';
-import { findOpenDebts, RECOVERY_MS, STUCK_MS } from '../../history/checker.ts';
+import { RECOVERY_MS } from '../../history/calm.ts';
+import { findOpenDebts, STUCK_MS } from '../../history/checker.ts';
 import type { Disturbed, Event, Write } from '../../history/events.ts';
 import { History } from '../../history/history.ts';
 import { Violation } from '../checks/violation.ts';
@@ -13,12 +14,15 @@ import { Applications } from './applications.ts';
 import { expireFirstMessages } from './old-topics.ts';
 import type { ConsumerPlan, Plan, TopicPlan } from './plan.ts';
 import { Prices } from './prices.ts';
+import { Troubles } from './troubles.ts';
 
 export type Cost = Pick<Disturbed, 'isHarmless' | 'removesRead'>;
 
 const SHOP = { accessKey: 'shop', secretKey: 'shop-password' };
 const STRANGER = { accessKey: 'shop', secretKey: 'a-guess' };
 const DIAGNOSIS_MS = 4000;
+/** A master with configured roles is ready before its slave has reached it. */
+const START_MS = 5000;
 const LOOK_MS = 2000;
 /** The longest pause between two checks of a transaction, and one more round. */
 const CHECK_MS_MAX = 330_000;
@@ -45,7 +49,8 @@ export class World {
       proxies: addressesOf(cluster, 'proxy'),
       credentials: isSecured(plan.spec) ? SHOP : undefined,
     };
-    this.applications = new Applications(access, this.write);
+    const troubles = plan.troubles && new Troubles(cluster, plan.troubles.seed, this.write);
+    this.applications = new Applications(access, this.write, troubles);
   }
 
   get nowMs(): number {
@@ -61,6 +66,7 @@ export class World {
   async begin(): Promise<void> {
     const { administrator, applications, cluster, plan } = this;
     await cluster.heal();
+    this.write({ type: 'disturbed', what: 'start', askedMs: this.nowMs, recoveryMs: START_MS });
     if (isSecured(plan.spec)) await administrator.insist('add a user', () => this.#addUser());
     for (const topic of plan.topics) await administrator.createTopic(topic);
     for (const name of plan.isOld ? await expireFirstMessages(this) : []) {
@@ -69,11 +75,13 @@ export class World {
     for (const topic of plan.topics) {
       for (const kind of topic.producers) await applications.startProducer(topic, kind);
       for (const consumer of topic.consumers) await this.startGroup(topic, consumer);
+      if (topic.name === plan.troubles?.broadcastTopic) await applications.startBroadcast(topic);
     }
     if (plan.pricesSeed !== undefined) {
       this.prices = await Prices.start(this, new Prng(plan.pricesSeed).stream('prices'));
     }
     void this.#keepDiagnosing();
+    if (plan.troubles !== undefined) await cluster.sleep(plan.troubles.calmMs);
   }
 
   async startGroup(topic: TopicPlan, plan: ConsumerPlan): Promise<void> {
@@ -103,8 +111,8 @@ export class World {
     const topic = this.plan.topics.find(({ type }) => type !== 'TRANSACTION');
     if (topic === undefined || !isSecured(this.plan.spec)) return;
     for (const kind of ['node', 'grpc', 'http'] as const) {
-      const own = { credentials: STRANGER, isForbidden: true };
-      const stranger = await this.applications.openProducer(topic, kind, own);
+      const [own, access] = [{ isForbidden: true }, { credentials: STRANGER }];
+      const stranger = await this.applications.openProducer(topic, kind, own, access);
       await stranger.sendOne();
       await stranger.close();
     }
@@ -114,6 +122,7 @@ export class World {
   async finish(): Promise<void> {
     const { administrator, applications, cluster, plan } = this;
     const calmMs = this.nowMs;
+    await applications.endTroubles();
     const counts = applications.producers.map((it) => ({ ...it, before: it.sending.acknowledged }));
     const findStalled = () => counts.find((it) => it.sending.acknowledged <= it.before);
     await this.until(() => findStalled() === undefined, RECOVERY_MS);

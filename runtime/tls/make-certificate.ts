@@ -4,10 +4,9 @@
  */
 import type * as X509 from './x509.ts';
 
-/** In the build, this file is in `dist/parts/`. */
-const FILE = import.meta.url.endsWith('.ts') ? './x509.ts' : '../x509.js';
-
 export function makeCertificate(request: X509.CertificateRequest): X509.KeyPair {
+  // In the build, this file is in `dist/parts/`. An application's bundle may have no `import.meta`.
+  const file = import.meta.url.endsWith('.ts') ? './x509.ts' : '../x509.js';
   const load = process.getBuiltinModule('node:module').createRequire(import.meta.url);
-  return (load(FILE) as typeof X509).makeCertificate(request);
+  return (load(file) as typeof X509).makeCertificate(request);
 }

@@ -187,7 +187,7 @@ export class Consumer extends BaseConsumer {
 
   #startQueue(subscription: Subscription, queue: MessageQueue): QueueConsumer {
     const member = this.#member;
-    const { batchMessages, ordered, onError } = this.#options;
+    const { batchMessages, ordered } = this.#options;
     const mayLock = ordered !== false && this.#ownOffsets === undefined;
     return new QueueConsumer({
       session: member.session,
@@ -203,7 +203,7 @@ export class Consumer extends BaseConsumer {
       lock: mayLock ? new QueueLock(member, queue, this.#end.signal) : undefined,
       member,
       closed: this.#end.signal,
-      onError: onError ?? member.warnIfLasting,
+      onError: member.onError ?? member.warnIfLasting,
     });
   }
 

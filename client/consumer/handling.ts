@@ -3,6 +3,7 @@ import { AssertionError, type BackOff, backOffMs, type Runtime, sleep } from '..
 import type { ReceivedMessage } from '../messages/message.ts';
 import { unreadableError, withPlainBody } from '../messages/message-decoding.ts';
 import type { Tracing } from '../messages/tracing.ts';
+import { guardOnError, inPresentContext, type OnError } from './handlers/callbacks.ts';
 import { HandlerPool } from './handlers/handler-pool.ts';
 import { Pauses } from './handlers/pauses.ts';
 import { withTimeLimit } from './handlers/time-limit.ts';
@@ -56,6 +57,7 @@ export class Handling {
   readonly pool: HandlerPool<ReceivedMessage>;
   readonly inbox: Inbox | undefined;
   readonly #give: MessageHandler;
+  readonly #onError: OnError | undefined;
   readonly #givenObservers: GivenObserver[] = [];
   readonly #runtime: Runtime;
   readonly #options: MemberOptions;
@@ -79,6 +81,7 @@ export class Handling {
     this.retriesMax = isOrdered ? this.#orderedRetriesMax : (options.retriesMax ?? RETRIES_MAX);
     this.#runtime = runtime;
     this.#options = options;
+    this.#onError = guardOnError(runtime.log, options);
     this.#isBroadcasting = mode === 'all';
     const pauses = new Pauses(Object.keys(filters));
     this.pauses = pauses;
@@ -107,16 +110,17 @@ export class Handling {
       return;
     }
     const give = timeoutMs === undefined ? onMessage : withTimeLimit(clock, timeoutMs, onMessage);
-    this.#give = tracing
+    const traced: MessageHandler = tracing
       ? (one, signal) => tracing.process(one, group, () => give(one, signal))
       : give;
+    this.#give = inPresentContext(traced);
   }
 
   /** Calls the application directly, so only the pool may call this. */
   call(message: ReceivedMessage, signal: AbortSignal): void | Promise<void> {
     if (message.bodyError === undefined) return this.#give(message, signal);
     const error = unreadableError(message);
-    this.#options.onError?.(error);
+    this.#onError?.(error);
     // A broadcasting member has no dead letters, and no retry would ever succeed.
     if (!this.#isBroadcasting) throw error;
     return this.noteFailure(message, error);
@@ -213,8 +217,8 @@ export class Handling {
   }
 
   #reportStuck(stuck: StuckMessage): void {
-    const { group, onError } = this.#options;
-    if (onError !== undefined) onError(stuck);
+    const { group } = this.#options;
+    if (this.#onError !== undefined) this.#onError(stuck);
     else this.#runtime.log.error('An ordered message is stuck', { group, problem: stuck.message });
   }
 

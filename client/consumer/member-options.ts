@@ -23,7 +23,7 @@ export interface MemberOptions extends ClientOptions, StartOptions {
   /**
    * Called when a request to a broker has failed or a body cannot be decompressed, with a
    * `ClientProblem` when the consumer cannot work, and with a `StuckMessage` while an ordered message
-   * keeps failing. The consumer goes on. Must not throw.
+   * keeps failing. The consumer goes on, also if this function throws or rejects.
    */
   readonly onError?: (error: Error) => void;
   /**

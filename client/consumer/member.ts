@@ -24,6 +24,7 @@ import { findMaster } from '../session/route.ts';
 import { type Membership, Session } from '../session/session.ts';
 import { unlessRefused } from '../session/unless-refused.ts';
 import type { HandBackFields } from './hand-back.ts';
+import { guardOnError, type OnError } from './handlers/callbacks.ts';
 import { Handling } from './handling.ts';
 import type { MemberOptions } from './member-options.ts';
 import { requireUsableFilter } from './sql-filter.ts';
@@ -61,7 +62,8 @@ export class Member {
   readonly subscriptions: readonly Subscription[];
   readonly handling: Handling;
   readonly silenceWatch: SilenceWatch;
-  readonly #options: MemberOptions;
+  /** The application's, if it has one. It never throws. */
+  readonly onError: OnError | undefined;
   readonly #kind: MemberKind;
   readonly #startTimestamp: number;
 
@@ -72,7 +74,7 @@ export class Member {
     for (const [topic] of topics) requireTopicName(topic);
     if (kind.mode === 'shared') topics.push([retryTopic(group), '*']);
     this.group = group;
-    this.#options = options;
+    this.onError = guardOnError(runtime.log, options);
     this.#kind = kind;
     this.#startTimestamp = runtime.clock.wallMs();
     this.subscriptions = topics.map(([topic, filter]) =>
@@ -80,7 +82,7 @@ export class Member {
     );
     this.session = new Session(runtime, options, {
       role: 'consumer',
-      onProblem: options.onError,
+      onProblem: this.onError,
       membership: () => this.#membership(),
       onRequest: (command) =>
         command.code === clientRequests.GET_CONSUMER_RUNNING_INFO.code
@@ -106,7 +108,7 @@ export class Member {
 
   readonly report = (error: unknown): void => {
     if (error instanceof AssertionError) throw error;
-    if (error instanceof Error) this.#options.onError?.(error);
+    if (error instanceof Error) this.onError?.(error);
   };
 
   /** Logs a wrong value of the application. The session itself reports what servers answer. */

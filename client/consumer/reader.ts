@@ -26,6 +26,7 @@ import { type ClientOptions, type StartArguments, withRuntime } from '../session
 import { findReplica, subscribeQueues } from '../session/route.ts';
 import { Session } from '../session/session.ts';
 import { unlessRefused } from '../session/unless-refused.ts';
+import { callSafely, guardOnError, inPresentContext, type OnError } from './handlers/callbacks.ts';
 import { Pauses } from './handlers/pauses.ts';
 import { Inbox, type LoopOptions } from './inbox.ts';
 import { READING_RULES } from './member-options.ts';
@@ -58,15 +59,18 @@ export interface ReaderStartOptions extends ClientOptions, StartOptions {
   readonly expression?: Filter;
   /** Where reading begins. The default is `last`, which reads only new messages. */
   readonly startFrom?: StartFrom;
-  /** Handles each message. If it throws, `onError` is told and the reader goes on. If you leave this option out, use `for await`. */
-  readonly onMessage?: ((message: ReceivedMessage) => void) | undefined;
+  /**
+   * Handles each message. If it throws or rejects, `onError` is told and the reader goes on. The reader
+   * does not wait for a promise. To read only as fast as you work, leave this out and use `for await`.
+   */
+  readonly onMessage?: ((message: ReceivedMessage) => unknown) | undefined;
   /** Called when a queue could not be read, or a message is skipped. The reader goes on. */
   readonly onError?: (error: Error) => void;
 }
 
 /** The options of a reader that has a handler. */
 export interface ReaderOptions extends ReaderStartOptions {
-  readonly onMessage: (message: ReceivedMessage) => void;
+  readonly onMessage: (message: ReceivedMessage) => unknown;
 }
 
 const READER_RULES: RulesOf<ReaderStartOptions> = {
@@ -81,6 +85,8 @@ export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
   readonly #session: Session;
   readonly #silenceWatch: SilenceWatch;
   readonly #options: ReaderStartOptions;
+  readonly #onMessage: ((message: ReceivedMessage) => unknown) | undefined;
+  readonly #onError: OnError | undefined;
   readonly #subscription: Subscription;
   readonly #inbox: Inbox;
   readonly #pauses: Pauses;
@@ -97,10 +103,14 @@ export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
     const { topic, expression = '*' } = options;
     requireTopicName(topic);
     this.#options = options;
+    this.#onMessage =
+      options.onMessage &&
+      inPresentContext<ReceivedMessage, void, unknown>(options.onMessage.bind(options));
+    this.#onError = guardOnError(runtime.log, options);
     this.#subscription = subscriptionOf(topic, expression, 0);
     this.#pauses = new Pauses([topic]);
     this.#inbox = new Inbox(runtime.clock, this.#pauses, { openMax: Infinity, graceMs: 0 });
-    this.#session = new Session(runtime, options, { role: 'consumer', onProblem: options.onError });
+    this.#session = new Session(runtime, options, { role: 'consumer', onProblem: this.#onError });
     this.#silenceWatch = new SilenceWatch(runtime.clock, TOOLS_GROUP, options.requestTimeoutMs);
   }
 
@@ -256,24 +266,19 @@ export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
       while (!this.#pauses.isEmpty && !signal.aborted) await this.#pauses.waitForChange(signal);
       if (signal.aborted) return;
       if (message.bodyError !== undefined) this.#reportSkipped(unreadableError(message));
-      else if (this.#options.onMessage !== undefined) this.#call(message);
+      else if (this.#onMessage !== undefined) callSafely(this.#onMessage, message, this.#skip);
       // An offer rejects only if the reader is closed.
       else offers.push(this.#inbox.offer(message, signal).catch(() => undefined));
     }
   }
 
-  #call(message: ReceivedMessage): void {
-    try {
-      this.#options.onMessage?.(message);
-    } catch (cause) {
-      if (cause instanceof AssertionError) throw cause;
-      this.#reportSkipped(new Error(`Cannot handle message ${message.messageId}`, { cause }));
-    }
-  }
+  readonly #skip = (cause: unknown, { messageId }: ReceivedMessage): void => {
+    this.#reportSkipped(new Error(`Cannot handle message ${messageId}`, { cause }));
+  };
 
   #reportSkipped(error: Error): void {
-    const { onError, topic } = this.#options;
-    if (onError !== undefined) onError(error);
+    const { topic } = this.#options;
+    if (this.#onError !== undefined) this.#onError(error);
     else this.#session.runtime.log.warn('A reader has skipped a message', { topic, error });
   }
 
@@ -295,6 +300,6 @@ export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
   }
 
   readonly #reportError = (error: unknown): void => {
-    if (error instanceof Error) this.#options.onError?.(error);
+    if (error instanceof Error) this.#onError?.(error);
   };
 }

@@ -74,8 +74,9 @@ function givenProperties({ topic, messageGroup, properties }: OutgoingMessage): 
   return formatProperties(all);
 }
 
+/** Returns a copy, because the application may fill its buffer again before the message has left. */
 function requireBody({ topic, body: given }: OutgoingMessage): Buffer {
-  const body = typeof given === 'string' ? Buffer.from(given) : given;
+  const body = Buffer.from(given);
   if (body.length > 0 && body.length <= BODY_BYTES_MAX) return body;
   throw new Failure(
     'IllegalMessage',

@@ -45,10 +45,8 @@ export class Compressor {
 
   async #compress(payload: SendPayload): Promise<SendPayload> {
     if (this.#codec === 'none' || !this.#isLarge(payload)) return payload;
-    // The application may fill its buffer again while another thread reads.
-    const original = Buffer.from(payload.body);
-    const { body, sysFlag } = await compressAside(this.#runtime, original, this.#codec);
-    if (body.length >= original.length) return { ...payload, body: original };
+    const { body, sysFlag } = await compressAside(this.#runtime, payload.body, this.#codec);
+    if (body.length >= payload.body.length) return payload;
     return { ...payload, body, sysFlag: payload.sysFlag | sysFlag };
   }
 }

@@ -40,6 +40,7 @@ export class SendLine {
   keep(message: OutgoingMessage): OutgoingMessage {
     if (!this.room.isFull) return message;
     const copy = { ...message };
+    if (copy.body instanceof Uint8Array) copy.body = Buffer.from(copy.body);
     if (typeof copy.keys === 'object') copy.keys = Array.from(copy.keys);
     if (copy.properties !== undefined) copy.properties = { ...copy.properties };
     return copy;

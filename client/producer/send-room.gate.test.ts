@@ -30,9 +30,12 @@ test('through waits and compression, each key keeps its order, and close waits f
         withTopic({ queues: 2, producer: options }, async ({ producer, stored }) => {
           const texts = sends.map(([key, bytes], index) => `${key}${index}`.padEnd(bytes));
           const reused = { topic, body: '', messageGroup: '' };
+          const scratch = Buffer.alloc(70_000);
           let doneCount = 0;
           for (const [index, [messageGroup, , isBatch]] of sends.entries()) {
-            Object.assign(reused, { body: texts[index], messageGroup });
+            const text = texts[index] ?? '';
+            const body = index % 2 === 0 ? text : scratch.subarray(0, scratch.write(text));
+            Object.assign(reused, { body, messageGroup });
             const sending =
               isBatch && index % 3 === 0 ? producer.sendBatch([reused]) : producer.send(reused);
             void sending.then(() => doneCount++);
@@ -55,7 +58,7 @@ test.each([
   withTopic({ producer: { compression } }, async ({ producer, stored }) => {
     const body = Buffer.alloc(10_000, 'a');
     const sending = producer.send({ topic: 'T', body });
-    if (compression !== 'none') body.fill('b');
+    body.fill('b');
     await sending;
     const [record] = stored();
     expect(record?.sysFlag).toBe(sysFlag);

@@ -1,6 +1,8 @@
+import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { expect, test, vi } from 'vitest';
+import { Worker } from 'node:worker_threads';
+import { expect, test } from 'vitest';
 import type { Connection, ConnectionEvents, ListenAddress } from '../network.ts';
 import { startReading } from '../stream-connection.ts';
 import { readBorrowed } from './borrowed-input.ts';
@@ -75,19 +77,26 @@ test('a server forgets a connection whose handle was taken over once it has ende
   expect(error).toBeUndefined();
 });
 
+/** A thread that listens and then sleeps. Once its backlog is full, the kernel answers no more dials. */
+const SLEEPING_SERVER = `
+  const server = require('node:net').createServer();
+  server.listen({ host: '127.0.0.1', port: 0, backlog: 1 }, () => {
+    require('node:worker_threads').parentPort.postMessage(server.address().port);
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+  });`;
+
 test('a dial that is not answered in time says so, and leaves nothing behind', async () => {
+  await using server = new Worker(SLEEPING_SERVER, { eval: true, execArgv: [] });
+  const [port] = (await once(server, 'message')) as [number];
+  const address = { host: '127.0.0.1', port };
+  const backlog = await Promise.all([1, 2].map(() => network.dial(address, quiet(), 10_000)));
   const told: string[] = [];
-  const listener = await network.listen(LOOPBACK, () => quiet());
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   const events = quiet({ onClose: () => told.push('onClose') });
-  const dial = network.dial(listener.address, events, 300);
-  vi.advanceTimersByTime(300);
-  vi.useRealTimers();
-  await expect(dial).rejects.toMatchObject({
+  await expect(network.dial(address, events, 100)).rejects.toMatchObject({
     code: 'TimedOut',
-    message: expect.stringContaining('no answer within 300 ms') as string,
+    message: expect.stringContaining('no answer within 100 ms') as string,
   });
-  await listener.close();
+  for (const connection of backlog) connection.close();
   expect(told).toEqual([]);
 });
 

@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { clientKinds, KIND_NAMES } from '../test/fakes/client/kinds.ts';
 import { withTopic } from '../test/fakes/client/topic-t.ts';
+import { keptTracing } from '../test/fakes/client/tracing.ts';
 import { type Log, Producer, TransactionProducer } from './mod.ts';
 
 const WRONG_OPTIONS: readonly (readonly [object, string])[] = [
@@ -55,7 +56,7 @@ test.each([
   withTopic({}, ({ consume }) => expect(consume(more as never)).rejects.toThrow(words)),
 );
 
-test('no way to send stores a wrong message', () =>
+test.each(['idle', 'full', 'traced'])('no %s producer stores a wrong message', (state) =>
   withTopic({}, async ({ nameServers, runtime, stored }) => {
     const valid = { topic: 'T', body: 'it' };
     const wrong: readonly (readonly [unknown, string])[] = [
@@ -70,20 +71,35 @@ test('no way to send stores a wrong message', () =>
       [{ ...valid, tags: ['A', 'B'] }, 'tags must be one string'],
       [{ ...valid, tags: 'A\u0002DELAY\u00013' }, 'without the characters 1 and 2'],
       [{ ...valid, keys: [{}] }, 'keys must be a string or a list of strings'],
+      [{ ...valid, keys: null }, 'keys must be a string or a list of strings'],
       [{ ...valid, properties: { amount: undefined } }, 'whose values are strings'],
       [{ ...valid, properties: new Map([['a', 'b']]) }, 'must be a plain object'],
       [{ ...valid, flag: 2 ** 40 }, 'flag must be a whole number'],
     ];
-    await using producer = Producer.start(runtime, { nameServers });
-    const more = { group: 'shop', topics: ['T'], checker: () => 'commit' as const };
-    await using deciding = await TransactionProducer.start(runtime, { nameServers, ...more });
+    const common = {
+      nameServers,
+      runningSendsMax: 1,
+      ...(state === 'traced' && { tracing: keptTracing().tracing }),
+    };
+    await using producer = Producer.start(runtime, common);
+    const more = { group: 'shop', topics: ['T', 'Other'], checker: () => 'commit' as const };
+    await using deciding = await TransactionProducer.start(runtime, { ...common, ...more });
+    const other = { topic: 'Other', body: 'it' };
+    const ways: readonly ((message: typeof valid) => Promise<unknown>)[] = [
+      (message) => producer.send(message),
+      (message) => producer.sendBatch([message]),
+      (message) => producer.sendOneway(message),
+      (message) => producer.request(message),
+      (message) => deciding.send(message, () => 'commit'),
+    ];
     for (const [given, words] of wrong) {
-      const message = given as typeof valid;
-      await expect(producer.send(message)).rejects.toThrow(words);
-      await expect(producer.sendBatch([message])).rejects.toThrow(words);
-      await expect(producer.sendOneway(message)).rejects.toThrow(words);
-      await expect(producer.request(message)).rejects.toThrow(words);
-      await expect(deciding.send(message, () => 'commit')).rejects.toThrow(words);
+      for (const send of ways) {
+        const earlier =
+          state === 'full' ? [producer.send(other), deciding.send(other, () => 'commit')] : [];
+        await expect(send(given as typeof valid)).rejects.toThrow(words);
+        await Promise.all(earlier);
+      }
     }
     expect(stored()).toEqual([]);
-  }));
+  }),
+);

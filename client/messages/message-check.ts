@@ -63,23 +63,33 @@ const SLIPS: ReadonlyMap<string, keyof OutgoingMessage> = new Map([
 
 /** Throws a `Failure` that names the wrong field. */
 export function requireMessage(message: unknown): void {
+  const problem = findProblem(message);
+  if (problem !== undefined) throw new Failure('IllegalMessage', `Cannot send: ${problem}`);
+}
+
+export function isMessage(message: unknown): boolean {
+  return findProblem(message) === undefined;
+}
+
+function findProblem(message: unknown): string | undefined {
   if (typeof message !== 'object' || message === null || Array.isArray(message)) {
-    throw refusal('the message must be an object with a topic and a body');
+    return 'the message must be an object with a topic and a body';
   }
   const fields = message as Record<string, unknown>;
   for (const name in fields) {
-    if (fields[name] !== undefined) requireField(fields, name);
+    const problem = fields[name] === undefined ? undefined : findFieldProblem(fields, name);
+    if (problem !== undefined) return problem;
   }
-  if (fields['topic'] === undefined) throw refusal('the message has no topic');
-  if (fields['body'] === undefined) throw refusal('the message has no body');
+  if (fields['topic'] === undefined) return 'the message has no topic';
+  return fields['body'] === undefined ? 'the message has no body' : undefined;
 }
 
-function requireField(fields: Record<string, unknown>, name: string): void {
+function findFieldProblem(fields: Record<string, unknown>, name: string): string | undefined {
   const rule = rules.get(name);
-  if (rule?.accepts(fields[name]) === false) throw refusal(`${name} must be ${rule.expected}`);
+  if (rule?.accepts(fields[name]) === false) return `${name} must be ${rule.expected}`;
   const meant = rule === undefined ? SLIPS.get(name) : undefined;
-  if (meant === undefined || fields[meant] !== undefined) return;
-  throw refusal(`a message has no field ${name}, did you mean ${meant}?`);
+  if (meant === undefined || fields[meant] !== undefined) return undefined;
+  return `a message has no field ${name}, did you mean ${meant}?`;
 }
 
 function isText(value: unknown): value is string {
@@ -103,8 +113,4 @@ function isTableOfTexts(value: unknown): boolean {
   if (typeof value !== 'object' || value === null || Symbol.iterator in value) return false;
   for (const name in value) if (!hasText(Reflect.get(value, name))) return false;
   return true;
-}
-
-function refusal(reason: string): Failure {
-  return new Failure('IllegalMessage', `Cannot send: ${reason}`);
 }

@@ -5,6 +5,7 @@
  */
 import { PROPERTY } from '../../protocol/mod.ts';
 import type { OutgoingMessage, ReceivedMessage } from './message.ts';
+import { isMessage } from './message-check.ts';
 
 type Attributes = Record<string, string | number | undefined>;
 
@@ -95,7 +96,8 @@ export class Tracing {
     this.#propagator.inject(span.context, carrier, setter);
     try {
       const result = await send((message) =>
-        message.properties?.['traceparent'] === undefined
+        // The copy of a wrong message could pass the check.
+        isMessage(message) && message.properties?.['traceparent'] === undefined
           ? { ...message, properties: { ...carrier, ...message.properties } }
           : message,
       );

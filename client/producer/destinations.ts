@@ -93,6 +93,14 @@ export class Destinations {
     );
   }
 
+  /** Whether the sends of some topic avoid a broker group, and have another one. */
+  hasDetour(): boolean {
+    return Iterator.from(this.#session.routes.all()).some((route) => {
+      const faulty = this.#faultyIn(route);
+      return faulty.size > 0 && this.hasAnother(route, faulty);
+    });
+  }
+
   #faultyIn({ brokers }: TopicRoute): ReadonlySet<string> {
     const names = new Set<string>();
     for (const { brokerName, addresses } of brokers) {

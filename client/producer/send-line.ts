@@ -1,5 +1,6 @@
 /** The way of every send of a producer: it waits for room, is encoded and compressed, and then leaves. */
 import type { OutgoingMessage } from '../messages/message.ts';
+import { isMessage } from '../messages/message-check.ts';
 import type { Session } from '../session/session.ts';
 import { Compressor } from './compressor.ts';
 import type { SendSettings } from './send-options.ts';
@@ -21,7 +22,7 @@ export class SendLine {
   /** See `ProducerOptions` for `isIdempotent`. */
   constructor(session: Session, settings: SendSettings, isIdempotent: boolean | undefined) {
     const { runtime } = session;
-    this.room = new SendRoom(runtime.clock, settings);
+    this.room = new SendRoom(runtime.clock, settings, () => this.sender.hasDetour());
     this.sender = new Sender(session, settings, { isIdempotent, time: this.room.time });
     this.#compressor = new Compressor(runtime, settings);
   }
@@ -36,9 +37,12 @@ export class SendLine {
     };
   }
 
-  /** Copies a message that must wait, because a loop may change it for its next send. */
+  /**
+   * Copies a message that must wait, because a loop may change it for its next send. A wrong message
+   * stays as it is, because its copy could pass the check.
+   */
   keep(message: OutgoingMessage): OutgoingMessage {
-    if (!this.room.isFull) return message;
+    if (!this.room.isFull || !isMessage(message)) return message;
     const copy = { ...message };
     if (copy.body instanceof Uint8Array) copy.body = Buffer.from(copy.body);
     if (typeof copy.keys === 'object') copy.keys = Array.from(copy.keys);

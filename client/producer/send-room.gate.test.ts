@@ -113,6 +113,25 @@ test('on a dead cluster, all sends fail soon, and those that waited are not stor
     expect(String(errors.at(-1))).toContain('the producer is full');
   }));
 
+test.each([{ runningSendsMax: 8 }, { runningBytesMax: 8000 }])(
+  'with %o, the sends that wait for a silent broker group leave room for the other group',
+  (limit) =>
+    withTopic({ brokers: 2, producer: limit }, async ({ brokers, pass, producer }) => {
+      await Promise.all(range(8).map(() => producer.send(message)));
+      brokers[0].host.pause(600_000);
+      let doneCount = 0;
+      const sends = Promise.allSettled(
+        range(200).map(() =>
+          producer.send({ topic: 'T', body: 'x'.repeat(1000) }).then(() => doneCount++),
+        ),
+      );
+      await pass(2000);
+      expect(doneCount).toBeGreaterThanOrEqual(192);
+      const errors = (await sends).filter((it) => it.status === 'rejected');
+      expect(errors.filter(({ reason }) => !(reason instanceof UnconfirmedSend))).toEqual([]);
+    }),
+);
+
 test('a waiting send that is aborted or wrong fails alone', () =>
   withTopic(SMALL, async ({ producer, stored }) => {
     const stop = new AbortController();

@@ -3,13 +3,25 @@
  * encoded until they start. A send's timeout begins when it starts. The wait itself fails only if no send
  * has succeeded for a whole timeout, so a burst of any size passes a cluster that works.
  *
- * Bound: `runningSendsMax` and `runningBytesMax`, which the last send may pass. A waiting send is one
- * small object. Only the application can bound their number, with `whenFree`.
+ * The sends to a broker group that goes silent soon take all room, and then wait for that group. If another
+ * group can take new sends, they are set aside and do not count any more.
+ *
+ * Bound: `runningSendsMax` and `runningBytesMax`, which the last send may pass, and as much that is set
+ * aside. A waiting send is one small object. Only the application can bound their number, with `whenFree`.
  */
 import { Failure } from '../../protocol/mod.ts';
 import { type Clock, endOfTurn, NetworkError, offAbort, onAbort } from '../../runtime/mod.ts';
 import { RunningTime } from './running-time.ts';
 import type { SendOptions, SendSettings } from './send-options.ts';
+
+/** Longer than the silence after which sends avoid a broker. So the avoided brokers have all sends. */
+const STALL_MS = 600;
+
+/** Running sends that count together. */
+interface Load {
+  count: number;
+  bytes: number;
+}
 
 /** The sends between two calls of `flush`. */
 interface Period {
@@ -24,6 +36,8 @@ export class Ticket<I, R> {
   readonly options: SendOptions;
   readonly start: (ticket: Ticket<I, R>) => void;
   state: 'waiting' | 'running' | 'ended' = 'waiting';
+  /** Set when it starts. */
+  load: Load | undefined;
   bytes = 0;
   sinceMs = 0;
   next: AnyTicket | undefined;
@@ -71,8 +85,11 @@ export class SendRoom {
   readonly time: RunningTime;
   readonly #clock: Clock;
   readonly #settings: SendSettings;
-  #runningCount = 0;
-  #runningBytes = 0;
+  readonly #hasDetour: () => boolean;
+  #running: Load = { count: 0, bytes: 0 };
+  #aside: Load = { count: 0, bytes: 0 };
+  /** Since then the room is full, and no send has succeeded. */
+  #stalledMs = 0;
   /** The line of waiting sends. It may still hold some that were aborted. */
   #first: AnyTicket | undefined;
   #last: AnyTicket | undefined;
@@ -86,12 +103,15 @@ export class SendRoom {
   #flushed: Promise<unknown> = Promise.resolve();
   #isClosed = false;
 
-  constructor(clock: Clock, settings: SendSettings) {
+  /** `hasDetour` tells whether new sends avoid a broker group, and go to another one. */
+  constructor(clock: Clock, settings: SendSettings, hasDetour: () => boolean) {
     this.#clock = clock;
+    this.#hasDetour = hasDetour;
     this.#settings = settings;
     this.time = new RunningTime(clock, () => {
+      this.#setStalledAside();
       this.#expire();
-      return this.#runningCount > 0 || this.#first !== undefined;
+      return this.#running.count + this.#aside.count > 0 || this.#first !== undefined;
     });
   }
 
@@ -116,26 +136,27 @@ export class SendRoom {
   /** Call it inside `start`, when the size of the send is known. */
   weigh(ticket: AnyTicket, bytes: number): void {
     ticket.bytes = bytes;
-    this.#runningBytes += bytes;
+    this.#running.bytes += bytes;
   }
 
   /** Counts `work` as a running send, without waiting for room. */
   async occupy<R>(work: () => Promise<R>): Promise<R> {
-    this.#runningCount++;
+    const load = this.#running;
+    load.count++;
     try {
       return await work();
     } finally {
-      this.#release(0, true);
+      this.#release(load, 0, true);
     }
   }
 
   /** Only a ticket calls it. */
   leave(ticket: AnyTicket, hasSucceeded: boolean): void {
-    const { abort, period, state } = ticket;
+    const { abort, load, period, state } = ticket;
     if (state === 'ended') return;
     ticket.state = 'ended';
     if (abort !== undefined) offAbort(ticket.options.signal, abort);
-    if (state === 'running') this.#release(ticket.bytes, hasSucceeded);
+    if (load !== undefined) this.#release(load, ticket.bytes, hasSucceeded);
     if (period !== undefined && --period.openCount === 0) period.end?.resolve();
   }
 
@@ -167,7 +188,7 @@ export class SendRoom {
 
   get #hasRoom(): boolean {
     const { runningBytesMax, runningSendsMax } = this.#settings;
-    return this.#runningCount < runningSendsMax && this.#runningBytes < runningBytesMax;
+    return this.#running.count < runningSendsMax && this.#running.bytes < runningBytesMax;
   }
 
   #addToLine(ticket: AnyTicket): void {
@@ -189,7 +210,8 @@ export class SendRoom {
   #start(ticket: AnyTicket): void {
     if (ticket.abort !== undefined) offAbort(ticket.options.signal, ticket.abort);
     ticket.state = 'running';
-    this.#runningCount++;
+    ticket.load = this.#running;
+    this.#running.count++;
     try {
       ticket.start(ticket);
     } catch (error) {
@@ -197,10 +219,23 @@ export class SendRoom {
     }
   }
 
-  #release(bytes: number, hasSucceeded: boolean): void {
-    this.#runningCount--;
-    this.#runningBytes -= bytes;
+  #release(load: Load, bytes: number, hasSucceeded: boolean): void {
+    load.count--;
+    load.bytes -= bytes;
     this.#hasProgress ||= hasSucceeded;
+    this.#planAdmission();
+  }
+
+  #setStalledAside(): void {
+    const nowMs = this.time.monotonicMs();
+    if (this.#hasProgress || !this.isFull) this.#stalledMs = nowMs;
+    if (nowMs - this.#stalledMs < STALL_MS || this.#aside.count > 0 || !this.#hasDetour()) return;
+    [this.#aside, this.#running] = [this.#running, this.#aside];
+    this.#stalledMs = nowMs;
+    this.#planAdmission();
+  }
+
+  #planAdmission(): void {
     if (this.#isAdmissionDue || (this.#first ?? this.#free) === undefined) return;
     this.#isAdmissionDue = true;
     // Not at once: a send could then overtake one that this turn's input has just given its route.

@@ -107,6 +107,10 @@ export class Sender {
     return this.#destinations.countQueues(topic);
   }
 
+  hasDetour(): boolean {
+    return this.#destinations.hasDetour();
+  }
+
   async queues(topic: string): Promise<MessageQueue[]> {
     return publishQueues(await this.#destinations.find(topic));
   }

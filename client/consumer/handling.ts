@@ -170,7 +170,8 @@ export class Handling {
       return outcome;
     } catch (error) {
       if (error instanceof AssertionError) throw error;
-      if (signal.aborted || !hold.isHeld) return 'left';
+      // A POP member that closes aborts its signals only when its last pops have ended.
+      if (signal.aborted || !hold.isHeld || this.#isClosed) return 'left';
       this.noteFailure(message, error);
       onFailed(error);
       return 'failed';

@@ -3,7 +3,7 @@
  * offsets. It is meant for tools: two readers see the same messages, and take none away from consumers.
  *
  * Messages of one queue arrive in order. The reader continues after errors, because brokers recover.
- * Bound: the messages of one pull per queue.
+ * Bound: the messages of one pull per queue, and `concurrency` running handlers.
  */
 
 import { SilenceWatch } from '../../network/remoting/mod.ts';
@@ -49,6 +49,7 @@ import {
 } from './subscription.ts';
 
 const ROUTE_POLL_MS = 10_000;
+const CONCURRENCY = 20;
 
 const { PULL_MESSAGE } = brokerRequests;
 const { PULL_NOT_FOUND, PULL_RETRY_IMMEDIATELY, PULL_OFFSET_MOVED } = responseCodes;
@@ -60,10 +61,12 @@ export interface ReaderStartOptions extends ClientOptions, StartOptions {
   /** Where reading begins. The default is `last`, which reads only new messages. */
   readonly startFrom?: StartFrom;
   /**
-   * Handles each message. If it throws or rejects, `onError` is told and the reader goes on. The reader
-   * does not wait for a promise. To read only as fast as you work, leave this out and use `for await`.
+   * Handles each message. If it throws or rejects, `onError` is told and the reader goes on. If you leave
+   * this option out, use `for await`.
    */
   readonly onMessage?: ((message: ReceivedMessage) => unknown) | undefined;
+  /** Number of asynchronous handlers that may run at the same time; 20 if absent. They begin in order. */
+  readonly concurrency?: number;
   /** Called when a queue could not be read, or a message is skipped. The reader goes on. */
   readonly onError?: (error: Error) => void;
 }
@@ -78,6 +81,7 @@ const READER_RULES: RulesOf<ReaderStartOptions> = {
   topic: required(is.text),
   expression: is.checkedLater,
   startFrom: START_RULE,
+  concurrency: is.numberFrom(1),
 };
 
 /** Reads a topic without a group, and stores no offsets. It is also an async iterable. */
@@ -98,6 +102,9 @@ export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
   readonly #end = new AbortController();
   readonly #reading = new Map<string, Promise<void>>();
   #routePoll: Timer | undefined;
+  #runningCount = 0;
+  /** Only the pull whose turn it is waits for a handler. */
+  #onHandlerEnd: (() => void) | undefined;
 
   private constructor(runtime: Runtime, options: ReaderStartOptions) {
     const { topic, expression = '*' } = options;
@@ -256,7 +263,9 @@ export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
 
   async #passOn(messages: readonly ReceivedMessage[], offers: Promise<void>[]): Promise<void> {
     const { signal } = this.#end;
+    const { concurrency = CONCURRENCY } = this.#options;
     for (const stored of messages) {
+      if (this.#runningCount >= concurrency) await this.#waitForHandler();
       let message = stored;
       if (stored.compression !== undefined) {
         // Keeps at most one large body of this pull in memory.
@@ -266,11 +275,27 @@ export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
       while (!this.#pauses.isEmpty && !signal.aborted) await this.#pauses.waitForChange(signal);
       if (signal.aborted) return;
       if (message.bodyError !== undefined) this.#reportSkipped(unreadableError(message));
-      else if (this.#onMessage !== undefined) callSafely(this.#onMessage, message, this.#skip);
+      else if (this.#onMessage !== undefined) callSafely(this.#call, message, this.#skip);
       // An offer rejects only if the reader is closed.
       else offers.push(this.#inbox.offer(message, signal).catch(() => undefined));
     }
   }
+
+  #waitForHandler(): Promise<void> {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.#onHandlerEnd = resolve;
+    return abortable(promise, this.#end.signal);
+  }
+
+  readonly #call = (message: ReceivedMessage): Promise<unknown> | undefined => {
+    const result = this.#onMessage?.(message);
+    if (typeof result !== 'object') return undefined;
+    this.#runningCount++;
+    return Promise.resolve(result).finally(() => {
+      this.#runningCount--;
+      this.#onHandlerEnd?.();
+    });
+  };
 
   readonly #skip = (cause: unknown, { messageId }: ReceivedMessage): void => {
     this.#reportSkipped(new Error(`Cannot handle message ${messageId}`, { cause }));

@@ -60,12 +60,11 @@ export class Rebalancer {
     await this.#running;
   }
 
-  /** Waits for a running rebalance, then stops all queues. Abort the signal first. */
+  /** Stops all queues at once, because a running rebalance may wait for a broker. Abort the signal first. */
   async stop(): Promise<void> {
-    await this.#running;
-    this.#repeat?.cancel();
     const lost = Array.from(this.#stopping.values(), ({ end }) => end);
-    await Promise.all([...lost, ...this.queues.map((queue) => queue.stop())]);
+    await Promise.all([this.#running, ...lost, ...this.queues.map((queue) => queue.stop())]);
+    this.#repeat?.cancel();
   }
 
   async #runWhileRequested(): Promise<void> {
@@ -143,12 +142,12 @@ export class Rebalancer {
 
   #assign(subscription: Subscription, queues: readonly MessageQueue[]): void {
     const { signal, startQueue } = this.#parts;
+    if (signal.aborted) return;
     const wanted = new Map(queues.map((queue) => [showQueue(queue), queue]));
     const lost = [...this.#queues].filter(([name, { queue }]) => {
       return queue.topic === subscription.topic && !wanted.has(name);
     });
     for (const [name, queue] of lost) this.#giveUp(name, queue);
-    if (signal.aborted) return;
     for (const [name, queue] of wanted) {
       const stopping = this.#stopping.get(name);
       if (stopping !== undefined) stopping.isWanted = true;

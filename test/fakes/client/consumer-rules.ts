@@ -86,6 +86,25 @@ export const rules: Readonly<Record<string, Rule>> = {
     },
   },
 
+  'a handler that fails because the application ends together with the close costs no retry': {
+    holdsFor: isMember,
+    async check(it) {
+      const all = await it.sendSome('a');
+      const database = new AbortController();
+      const leaving = await it.start(() => it.sleep(3_600_000, database.signal), {
+        concurrency: 100,
+      });
+      await it.until('a handler', () => it.begun.length > 0);
+      await it.sleep(500);
+      const closing = it.close(leaving);
+      database.abort(new Error('The database is closed'));
+      await closing;
+      await it.start();
+      await it.untilDone(all, popRetryMs(it));
+      await expectNoRetry(it);
+    },
+  },
+
   'a close in the midst of traffic costs no retry': {
     holdsFor: (kind, { isGantry }) => isMember(kind) && (isGantry || kind.sharing !== 'pops'),
     async check(it) {
@@ -185,6 +204,23 @@ export const rules: Readonly<Record<string, Rule>> = {
       await it.untilDone(['good']);
       await it.sleep(2000);
       await expectErrors(it, [/^RangeError: <b>"库存" KEYS 😀{200,250}\uFFFD?…$/u]);
+    },
+  },
+
+  'slow handlers take no more places than there are, and a late failure ends nothing': {
+    async check(it) {
+      const all = await it.sendSome('a');
+      let [running, runningMax] = [0, 0];
+      const handler: Handler = async (text) => {
+        runningMax = Math.max(runningMax, ++running);
+        await it.sleep(20);
+        running--;
+        if (text === all.at(-1)) throw new Error('cannot');
+      };
+      await it.start(handler, { concurrency: 2 });
+      await it.untilDone(all.slice(0, -1));
+      await it.sleep(100);
+      expect(runningMax).toBeLessThanOrEqual(2);
     },
   },
 

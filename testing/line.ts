@@ -42,6 +42,14 @@ export interface Skip {
   readonly skippedMs: number;
 }
 
+/** What a killed broker leaves to the next one. */
+export interface Legacy {
+  /** What its clients listened to; see `Attendance`. */
+  readonly posts: readonly string[];
+  /** The topic of each answer that is still to be lost; undefined stands for any. */
+  readonly losses: readonly (string | undefined)[];
+}
+
 export interface BrokerStart {
   readonly settings: Settings;
   readonly folder: string;
@@ -49,6 +57,7 @@ export interface BrokerStart {
   /** The ports of the first start. */
   readonly ports: readonly number[] | undefined;
   readonly skips: readonly Skip[];
+  readonly legacy: Legacy;
 }
 
 /** What the host asks of the broker. */
@@ -57,6 +66,7 @@ export interface BrokerCalls {
   start(start: BrokerStart): Promise<readonly number[]>;
   advance(durationMs: number): Promise<Skip>;
   loseAnswer(topic: string | undefined): void;
+  readLegacy(): Legacy;
 }
 
 type Letter =

@@ -12,8 +12,8 @@ export type ServerConfig = Readonly<Record<string, string | number | boolean>>;
 export interface TestClusterOptions {
   /** The names of normal topics, or settings by name. A send creates no topic. */
   readonly topics?: readonly string[] | Readonly<Record<string, TestTopic>>;
-  /** Settings of consumer groups, by name. Other groups are created when they are first used. */
-  readonly groups?: Readonly<Record<string, TestGroup>>;
+  /** The names of consumer groups, or settings by name. Other groups are created when they are first used. */
+  readonly groups?: readonly string[] | Readonly<Record<string, TestGroup>>;
   /** Files with `Topic` and `ConsumerGroup` manifests. Other kinds, `brokerSets` and `grants` are left out. */
   readonly manifests?: readonly string[];
   /** Options of the broker, such as `enablePropertyFilter`. */

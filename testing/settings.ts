@@ -1,5 +1,6 @@
 /** The options of a test cluster with their defaults, as its processes get them. */
 import { readFileSync } from 'node:fs';
+import { inspect } from 'node:util';
 import { CommandError } from '../runtime/command/mod.ts';
 import type { ServerConfig, TestClusterOptions } from './options.ts';
 
@@ -36,32 +37,38 @@ export function settingsOf(options: TestClusterOptions, texts: readonly Manifest
   if (!(Number.isFinite(handlerWaitMs) && handlerWaitMs >= 0)) {
     refuse(`handlerWaitMs is ${handlerWaitMs}, expected 0 or more`);
   }
-  requireObjects({ topics, groups, manifests, broker, proxy });
-  const topicSpecs = isList(topics)
-    ? topics.map((name) => [name, {}] as const)
-    : Object.entries(topics);
+  if (!isNames(manifests)) refuse(`manifests is ${inspect(manifests)}, expected a list of files`);
+  requireObject('broker', broker);
+  requireObject('proxy', proxy);
   const all = [
     ...texts,
     ...manifests.map((file) => ({ file, text: readFileSync(file, 'utf8') })),
-    ...topicSpecs.map(([topicName, spec]) =>
+    ...specsOf('topics', topics).map(([topicName, spec]) =>
       manifestOf(`topics.${topicName}`, 'Topic', { ...spec, topicName }),
     ),
-    ...Object.entries(groups).map(([groupName, spec]) =>
+    ...specsOf('groups', groups).map(([groupName, spec]) =>
       manifestOf(`groups.${groupName}`, 'ConsumerGroup', { ...spec, groupName }),
     ),
   ];
   return { manifests: all, broker, proxy, handlerWaitMs, logs };
 }
 
-function requireObjects(options: Readonly<Record<string, unknown>>): void {
-  for (const [name, value] of Object.entries(options)) {
-    const type = typeof value;
-    if (type !== 'object') refuse(`${name} is a ${type}, expected a list or an object`);
-  }
+function specsOf(option: string, value: object): [string, object][] {
+  if (isNames(value)) return value.map((name) => [name, {}]);
+  requireObject(option, value, 'a list of names, or an object with settings by name');
+  const specs: [string, object][] = Object.entries(value);
+  for (const [name, spec] of specs) requireObject(`${option}.${name}`, spec);
+  return specs;
 }
 
-function isList(value: object): value is readonly string[] {
-  return Array.isArray(value);
+function isNames(value: unknown): value is readonly string[] {
+  return Array.isArray(value) && value.every((name) => typeof name === 'string');
+}
+
+/** A `Map` or a `Set` has no fields, so it would silently count as empty. */
+function requireObject(option: string, value: unknown, expected = 'an object'): void {
+  if (typeof value === 'object' && value !== null && !(Symbol.iterator in value)) return;
+  refuse(`${option} is ${inspect(value)}, expected ${expected}`);
 }
 
 function manifestOf(file: string, kind: string, spec: object): ManifestText {

@@ -8,7 +8,9 @@
 import type { ChildProcess } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { setImmediate } from 'node:timers';
+import { inspect } from 'node:util';
 import type { ReceivedMessage } from '../client/mod.ts';
+import { CommandError } from '../runtime/command/mod.ts';
 import { type Addresses, type HostCalls, Line, LineClosed, type TestCalls } from './line.ts';
 import type { Duration, TestClusterOptions } from './options.ts';
 import { forkServers, whenEnded } from './processes.ts';
@@ -29,7 +31,7 @@ export interface TestCluster extends AsyncDisposable {
   advance(duration: Duration): Promise<void>;
   /** Kills the broker's process, as a crash does. Its store stays. */
   killBroker(): Promise<void>;
-  /** Starts a killed broker on the same port and store. Resolves when it takes sends. */
+  /** Starts a killed broker on the same port and store. Resolves when it takes sends, and its consumers are back. */
   startBroker(): Promise<void>;
   /**
    * The broker stores the next send, or the next one to `topic`, and then cuts the connection without
@@ -73,12 +75,21 @@ function clusterOf(host: HostProcess, addresses: Addresses): TestCluster {
     advance: (duration) => host.call('advance', duration),
     killBroker: () => host.call('killBroker'),
     startBroker: () => host.call('startBroker'),
-    loseAnswer: ({ topic } = {}) => host.call('loseAnswer', topic),
+    loseAnswer: async (options = {}) => await host.call('loseAnswer', topicOf(options)),
     messages: (topic) => host.call('messages', topic),
     deadLetters: (group) => host.call('deadLetters', group),
     close: () => host.close(),
     [Symbol.asyncDispose]: () => host.close(),
   };
+}
+
+/** A slip must not be taken for "any topic". */
+function topicOf(options: { readonly topic?: string }): string | undefined {
+  const isRight =
+    typeof options === 'object' && Object.keys(options).every((key) => key === 'topic');
+  if (isRight) return options.topic;
+  const message = `Cannot lose an answer: the options are ${inspect(options)}, expected { topic } or none`;
+  throw new CommandError('Usage', message);
 }
 
 class HostProcess {

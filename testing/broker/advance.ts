@@ -4,6 +4,7 @@
  * and the next retry of a message is known before the clock passes it.
  */
 import { type Clock, endOfTurn, sleep } from '../../runtime/mod.ts';
+import type { Attendance } from './attendance.ts';
 import type { SkippingClock } from './skipping-clock.ts';
 import type { Unfinished } from './unfinished.ts';
 
@@ -13,10 +14,12 @@ export interface AdvanceParts {
   /** A number that grows with each stored record, and with each command to or from a client. */
   readonly countEvents: () => number;
   readonly isDiskBusy: () => boolean;
+  readonly readLogEnd: () => number;
   readonly unfinished: Unfinished;
+  readonly attendance: Attendance;
   /** Resolves when the proxy and the test's process have handled their waiting input. */
   readonly turnOfOthers: () => Promise<void>;
-  /** The longest wait for rest, because clients may never be silent. */
+  /** The longest wait for rest without progress, because clients may never be silent. */
   readonly waitMsMax: number;
 }
 
@@ -28,6 +31,10 @@ export async function advance(parts: AdvanceParts, durationMs: number): Promise<
   const { clock, countEvents, isDiskBusy, real } = parts;
   const skippedMsMax = clock.skippedMs + durationMs;
   await awaitRest(parts);
+  if (!parts.attendance.isComplete) {
+    await awaitAttendance(parts);
+    await awaitRest(parts);
+  }
   let seen = countEvents();
   let sliceEndMs = 0;
   while (clock.skipToAlarm(skippedMsMax)) {
@@ -42,15 +49,25 @@ export async function advance(parts: AdvanceParts, durationMs: number): Promise<
   await parts.turnOfOthers();
 }
 
+async function awaitAttendance({ attendance, real }: AdvanceParts): Promise<void> {
+  // Each wait ends by itself, but new clients may keep coming.
+  const endMs = real.monotonicMs() + attendance.waitMs;
+  while (!attendance.isComplete && real.monotonicMs() < endMs) await sleep(real, SILENCE_MS);
+}
+
 async function awaitBroker({ clock, isDiskBusy, real, waitMsMax }: AdvanceParts): Promise<void> {
   const endMs = real.monotonicMs() + waitMsMax;
   do await endOfTurn(real);
   while ((clock.waitingForTurn > 0 || isDiskBusy()) && real.monotonicMs() < endMs);
 }
 
+/** The wait begins anew with each finished message that was stored before. So a backlog gets its time. */
 async function awaitRest(parts: AdvanceParts): Promise<void> {
-  const { countEvents, real, turnOfOthers, unfinished, waitMsMax } = parts;
-  const endMs = real.monotonicMs() + waitMsMax;
+  const { countEvents, readLogEnd, real, turnOfOthers, unfinished, waitMsMax } = parts;
+  let endMs = real.monotonicMs() + waitMsMax;
+  using _watch = unfinished.watchBacklog(readLogEnd(), () => {
+    endMs = real.monotonicMs() + waitMsMax;
+  });
   let before: number;
   do {
     before = countEvents();

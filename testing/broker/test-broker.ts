@@ -3,9 +3,10 @@ import { brokerSchema, startBroker } from '../../broker/mod.ts';
 import { ownVersion } from '../../runtime/command/mod.ts';
 import { assert, type Runtime } from '../../runtime/mod.ts';
 import { nodeRuntimeWith } from '../../runtime/node/mod.ts';
-import type { BrokerCalls, BrokerStart, Line, ParentCalls, Skip } from '../line.ts';
+import type { BrokerCalls, BrokerStart, Legacy, Line, ParentCalls, Skip } from '../line.ts';
 import { awaitReady, configOf, LOOPBACK, logOf, saveCompiledCode } from '../servers.ts';
 import { type AdvanceParts, advance } from './advance.ts';
+import { Attendance } from './attendance.ts';
 import { Ports } from './ports.ts';
 import { quickDisk } from './quick-disk.ts';
 import { SkippingClock } from './skipping-clock.ts';
@@ -29,6 +30,8 @@ const USUAL = {
 
 /** Clients get this long to fall silent, beyond the time of their handlers. */
 const NOISE_MS_MAX = 250;
+/** Clients get this long to begin to listen, beyond the time of their handlers. Most try once a second. */
+const ARRIVAL_MS_MAX = 3000;
 
 interface Started extends AdvanceParts {
   readonly traffic: Traffic;
@@ -54,11 +57,13 @@ export class TestBroker implements BrokerCalls {
     const clock = new SkippingClock(real, skips.at(-1)?.skippedMs ?? 0);
     const disk = quickDisk(machine.disk);
     const unfinished = new Unfinished(real, settings.handlerWaitMs);
-    const traffic = new Traffic(unfinished, () => ({
+    const attendance = new Attendance(real, settings.handlerWaitMs + ARRIVAL_MS_MAX);
+    const traffic = new Traffic(unfinished, attendance, () => ({
       realMs: real.wallMs(),
       skippedMs: clock.skippedMs,
       skips,
     }));
+    traffic.inherit(start.legacy);
     const ports = new Ports(machine.network);
     const own = start.ports ?? (await ports.open());
     const listen: Runtime['network']['listen'] = async ({ port }, accept) => {
@@ -86,7 +91,9 @@ export class TestBroker implements BrokerCalls {
       real,
       traffic,
       unfinished,
+      attendance,
       skips,
+      readLogEnd: () => broker.store.appendedEnd,
       countEvents: () => traffic.count + broker.store.appendedEnd,
       isDiskBusy: () => disk.isBusy(),
       turnOfOthers: () => this.#host.call('turn', clock.skippedMs),
@@ -108,6 +115,10 @@ export class TestBroker implements BrokerCalls {
 
   loseAnswer(topic: string | undefined): void {
     this.#requireStarted().traffic.loseAnswer(topic);
+  }
+
+  readLegacy(): Legacy {
+    return this.#requireStarted().traffic.legacy;
   }
 
   #requireStarted(): Started {

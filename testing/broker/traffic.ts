@@ -7,6 +7,8 @@ import {
   namesByCode,
   responseCodes,
 } from '../../protocol/mod.ts';
+import type { Legacy } from '../line.ts';
+import type { Attendance } from './attendance.ts';
 import { type RequestName, SENDS, type Times, translateTimes } from './client-times.ts';
 import { Progress } from './progress.ts';
 import type { Listen } from './tap.ts';
@@ -18,19 +20,31 @@ export class Traffic {
   /** The number of commands so far, in both directions. */
   count = 0;
   readonly #unfinished: Unfinished;
+  readonly #attendance: Attendance;
   readonly #readTimes: () => Times;
   /** The topic of each answer that is to be lost; undefined stands for any. */
   readonly #losses: (string | undefined)[] = [];
   /** For each connection: its requests without an answer, by their numbers. */
   readonly #open = new Set<Map<number, Request>>();
 
-  constructor(unfinished: Unfinished, readTimes: () => Times) {
+  constructor(unfinished: Unfinished, attendance: Attendance, readTimes: () => Times) {
+    this.#attendance = attendance;
     this.#unfinished = unfinished;
     this.#readTimes = readTimes;
   }
 
   get openRequests(): Request[] {
     return [...this.#open].flatMap((requests) => [...requests.values()]);
+  }
+
+  get legacy(): Legacy {
+    return { posts: this.#attendance.listPosts(this.openRequests), losses: this.#losses };
+  }
+
+  /** Call it before the first connection. */
+  inherit({ losses, posts }: Legacy): void {
+    for (const topic of losses) this.loseAnswer(topic);
+    this.#attendance.expect(posts);
   }
 
   loseAnswer(topic: string | undefined): void {
@@ -51,6 +65,7 @@ export class Traffic {
         const request = { name, fields: command.fields, client };
         if (!isOneway(command)) open.set(command.opaque, request);
         this.#unfinished.onRequest(request, command.body);
+        this.#attendance.onRequest(request, command.body);
         return this.#translate(name, command);
       },
       onOutput: (command) => {
@@ -68,6 +83,7 @@ export class Traffic {
       onClose: () => {
         this.#open.delete(open);
         this.#unfinished.forget(client);
+        this.#attendance.forget(client);
       },
     };
   };

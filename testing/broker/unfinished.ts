@@ -2,7 +2,8 @@
  * The messages and transaction checks that clients have got, and have not answered yet. The clock must
  * wait for them: if it skipped while a handler is about to fail, the retry would start after the skip.
  *
- * Some are never answered. So each counts only for `waitMs`.
+ * Some are never answered. So each counts only for `waitMs`, from its delivery or from the last message
+ * that its group has finished: until then, it may have waited for its handler.
  */
 import { batchAck } from '../../protocol/bodies/mod.ts';
 import {
@@ -32,8 +33,9 @@ interface Work {
   readonly group?: string | undefined;
   /** A proxy gives its pops no born time. */
   readonly isOfProxy?: boolean;
+  readonly logOffset?: number;
   /** Only of a pulled message. */
-  readonly place?: { readonly queue: string; readonly offset: number; readonly logOffset: number };
+  readonly place?: { readonly queue: string; readonly offset: number };
 }
 
 export class Unfinished {
@@ -41,6 +43,9 @@ export class Unfinished {
   readonly #waitMs: number;
   /** Oldest first. */
   readonly #all = new Set<Work>();
+  /** When each group has last finished something. Emptied whenever no work is left. */
+  readonly #finishedMs = new Map<string | undefined, number>();
+  #onFinish: ((work: Work) => void) | undefined;
 
   constructor(clock: Pick<Clock, 'monotonicMs'>, waitMs: number) {
     this.#clock = clock;
@@ -52,6 +57,22 @@ export class Unfinished {
     return this.#all.size === 0;
   }
 
+  /** Calls `onProgress` when a group finishes a message before `logEnd` for the first time. */
+  watchBacklog(logEnd: number, onProgress: () => void): Disposable {
+    const seen = new Set<string>();
+    this.#onFinish = ({ group, logOffset = Infinity }) => {
+      const name = `${group} ${logOffset}`;
+      if (logOffset >= logEnd || seen.has(name)) return;
+      seen.add(name);
+      onProgress();
+    };
+    return {
+      [Symbol.dispose]: () => {
+        this.#onFinish = undefined;
+      },
+    };
+  }
+
   onAnswer({ client, fields }: Request, { body }: Command): void {
     const group = fields['consumerGroup'];
     const isPull = 'commitOffset' in fields && group !== TOOLS_GROUP;
@@ -60,8 +81,9 @@ export class Unfinished {
     const isOfProxy = fields['bornTime'] === '0';
     const common = { client, group, isOfProxy, sinceMs: this.#clock.monotonicMs() };
     for (const { logOffset, queueOffset: offset } of decodeRecords(body)) {
-      const place = { queue: queueOf(fields), offset, logOffset };
-      this.#all.add(isPull ? { ...common, kind: 'pull', place } : { ...common, kind: 'pop' });
+      const place = { queue: queueOf(fields), offset };
+      const work = { ...common, logOffset };
+      this.#all.add(isPull ? { ...work, kind: 'pull', place } : { ...work, kind: 'pop' });
     }
   }
 
@@ -106,7 +128,7 @@ export class Unfinished {
 
   #finishSentBack(fields: WireFields): void {
     const logOffset = Number(fields['offset']);
-    this.#finish(({ group, place }) => group === fields['group'] && place?.logOffset === logOffset);
+    this.#finish((work) => work.group === fields['group'] && work.logOffset === logOffset);
   }
 
   #finishBatch(body: Buffer): void {
@@ -123,15 +145,20 @@ export class Unfinished {
   }
 
   #finish(isFinished: (work: Work) => boolean, countMax = Infinity): void {
-    for (const work of this.#all.values().filter(isFinished).take(countMax)) this.#all.delete(work);
+    for (const work of this.#all.values().filter(isFinished).take(countMax)) {
+      this.#all.delete(work);
+      this.#finishedMs.set(work.group, this.#clock.monotonicMs());
+      this.#onFinish?.(work);
+    }
   }
 
   #dropOld(): void {
     const oldMs = this.#clock.monotonicMs() - this.#waitMs;
     for (const work of this.#all) {
       if (work.sinceMs > oldMs) return;
-      this.#all.delete(work);
+      if ((this.#finishedMs.get(work.group) ?? oldMs) <= oldMs) this.#all.delete(work);
     }
+    if (this.#all.size === 0) this.#finishedMs.clear();
   }
 }
 

@@ -1,8 +1,15 @@
-/** The host's side of the broker. It keeps what must outlive a crash: the ports and the skipped time. */
+/** The host's side of the broker. It keeps what must outlive a crash: the ports, the time and the legacy. */
 import type { ChildProcess } from 'node:child_process';
 import net from 'node:net';
 import { CommandError } from '../../runtime/command/mod.ts';
-import { type BrokerCalls, Line, LineClosed, type ParentCalls, type Skip } from '../line.ts';
+import {
+  type BrokerCalls,
+  type Legacy,
+  Line,
+  LineClosed,
+  type ParentCalls,
+  type Skip,
+} from '../line.ts';
 import { forkServers, whenEnded } from '../processes.ts';
 import type { Settings } from '../settings.ts';
 
@@ -12,6 +19,8 @@ interface Running {
   readonly ended: Promise<void>;
 }
 
+const NO_LEGACY: Legacy = { posts: [], losses: [] };
+
 export class BrokerProcess {
   /** How far the broker's clock is ahead. */
   skippedMs = 0;
@@ -20,6 +29,7 @@ export class BrokerProcess {
   readonly #skips: Skip[] = [];
   #running: Running | undefined;
   #ports: readonly number[] | undefined;
+  #legacy = NO_LEGACY;
   #reserved: net.BoundSocket[] = [];
   #isClosed = false;
 
@@ -38,7 +48,12 @@ export class BrokerProcess {
   async start(settings: Settings, nameServers: string): Promise<number> {
     if (!this.#isClosed) this.#running ??= this.#fork();
     const known = { folder: this.#folder, ports: this.#ports, skips: this.#skips };
-    this.#ports = await this.#call('start', { ...known, settings, nameServers });
+    this.#ports = await this.#call('start', {
+      ...known,
+      legacy: this.#legacy,
+      settings,
+      nameServers,
+    });
     return this.#ports[0] ?? 0;
   }
 
@@ -57,6 +72,8 @@ export class BrokerProcess {
   /** Afterwards its ports refuse connections, and the system gives them to nobody else. */
   async kill(host: string): Promise<void> {
     if (this.isKilled) return;
+    // A broker that has ended by itself cannot tell.
+    this.#legacy = await this.#call('readLegacy').catch(() => NO_LEGACY);
     await this.#end();
     // Node has this class from 26.4 on.
     if ('BoundSocket' in net) {

@@ -69,7 +69,7 @@ export class Host implements HostCalls {
         throw new CommandError('Refused', 'Cannot start the broker: it is running');
       }
       await this.#broker.start(settings, nameServers);
-      // Deliver what has become due meanwhile.
+      // Wait for the clients, and deliver what has become due meanwhile.
       await this.#broker.advance(0);
     });
   }

@@ -31,6 +31,7 @@ beforeAll(async () => {
       quick: {},
       popped: {},
       http: {},
+      pushed: {},
       places: {},
       mixed: { messageType: 'Delay' },
       faked: { messageType: 'Delay' },
@@ -40,6 +41,7 @@ beforeAll(async () => {
       paid: { messageType: 'Transaction' },
       brief: { retentionHours: 1 },
     },
+    groups: { pushed: { retry: { maxTimes: 2 } } },
   });
   ({ nameServers } = cluster);
   producer = Producer.start({ nameServers });
@@ -96,6 +98,27 @@ test('the clock waits for a handler that is still running', async () => {
   await producer.send({ topic: 'slow', body: 'bad' });
   await cluster.advance('40s');
   expect(attempts).toEqual([0, 1, 2]);
+});
+
+test('each handler of a backlog gets its own time', async () => {
+  await using own = await startTestCluster({
+    topics: { steps: { messageType: 'FIFO' } },
+    handlerWaitMs: 1500,
+  });
+  const client = { nameServers: own.nameServers, log };
+  await using sender = Producer.start(client);
+  const steps = Array.from({ length: 40 }, (_, step) => String(step));
+  for (const body of steps) await sender.send({ topic: 'steps', messageGroup: 'a', body });
+  const got: string[] = [];
+  await using _consumer = await Consumer.start({
+    ...client,
+    group: 'steps',
+    startFrom: 'first',
+    subscriptions: { steps: '*' },
+    onMessage: ({ body }) => sleep(60).then(() => void got.push(body.toString())),
+  });
+  await own.advance(0);
+  expect(got).toEqual(steps);
 });
 
 test('the clock does not wait for the next commit of a consumer that has finished', async () => {
@@ -209,6 +232,30 @@ test("a gRPC client's delivery time counts from its own clock, and its handles e
   expect(await visibleIn('later')).toEqual(['gRPC', 'HTTP time']);
   await cluster.advance('1m');
   expect(await visibleIn('later')).toEqual(['gRPC', 'HTTP time', 'HTTP delay']);
+});
+
+test('the clock waits for a gRPC consumer that has started, and does not receive yet', async () => {
+  const attempts: unknown[] = [];
+  const consumer = new grpc.PushConsumer({
+    endpoints: cluster.endpoints,
+    namespace: '',
+    logger: { ...log, debug: () => undefined },
+    consumerGroup: 'pushed',
+    subscriptions: new Map([['pushed', '*']]),
+    messageListener: {
+      consume: ({ deliveryAttempt }) => {
+        attempts.push(deliveryAttempt);
+        return Promise.resolve(grpc.ConsumeResult.FAILURE);
+      },
+    },
+  });
+  await consumer.startup();
+  await using running = new AsyncDisposableStack();
+  running.defer(() => consumer.shutdown());
+  await producer.send({ topic: 'pushed', body: 'bad' });
+  await cluster.advance('1h');
+  expect(attempts).toEqual([1, 2, 3]);
+  expect(bodiesOf(await cluster.deadLetters('pushed'))).toEqual(['bad']);
 });
 
 test('an open transaction is checked', async () => {

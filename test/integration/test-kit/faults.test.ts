@@ -1,7 +1,13 @@
 /** The faults that a test cluster offers, and the mistakes that it refuses. */
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { Admin, Consumer, Producer } from '../../../client/mod.ts';
+import {
+  Admin,
+  Consumer,
+  PopConsumer,
+  Producer,
+  TransactionProducer,
+} from '../../../client/mod.ts';
 import type { TestClusterOptions } from '../../../testing/mod.ts';
 import { bodiesOf, log, startTestCluster } from './built-kit.ts';
 
@@ -44,6 +50,42 @@ test('a killed broker refuses, and comes back with its port, its messages and it
   await expect.poll(() => got).toEqual(new Set(all));
 });
 
+test('after a crash, the clock waits for the clients, and an answer is still to be lost', async () => {
+  await using cluster = await startTestCluster({
+    topics: { orders: {}, other: {}, paid: { messageType: 'Transaction' } },
+  });
+  const client = { nameServers: cluster.nameServers, log };
+  const failing = (group: string) => ({
+    ...client,
+    group,
+    subscriptions: { orders: '*' },
+    retriesMax: 2,
+    onMessage: () => Promise.reject(new Error('refused')),
+  });
+  await using producer = Producer.start({ ...client, triesMax: 1 });
+  await using _pulling = await Consumer.start(failing('pulling'));
+  await using _popping = await PopConsumer.start(failing('popping'));
+  await using transactions = await TransactionProducer.start({
+    ...client,
+    group: 'shop',
+    topics: ['paid'],
+    checker: () => 'commit',
+  });
+  await transactions.send({ topic: 'paid', body: 'open' }, () => 'unknown');
+  await cluster.loseAnswer({ topic: 'other' });
+
+  await cluster.killBroker();
+  await cluster.startBroker();
+
+  await producer.send({ topic: 'orders', body: 'bad' });
+  await cluster.advance('1m');
+  expect(bodiesOf(await cluster.deadLetters('pulling'))).toEqual(['bad']);
+  expect(bodiesOf(await cluster.deadLetters('popping'))).toEqual(['bad']);
+  expect(bodiesOf(await cluster.messages('paid'))).toEqual(['open']);
+  const lost = producer.send({ topic: 'other', body: 'lost' });
+  await expect(lost).rejects.toMatchObject({ name: 'UnconfirmedSend' });
+});
+
 test('a send whose answer is lost is stored, and its sender does not know', async () => {
   await using cluster = await startTestCluster({ topics: ['orders', 'other'] });
   const { nameServers } = cluster;
@@ -66,11 +108,16 @@ test("a real cluster's manifests fit, and wrong calls are refused", async () => 
   await using cluster = await startTestCluster({
     manifests: [file],
     topics: { closed: { permission: 'None' } },
+    groups: ['named'],
   });
   expect(await cluster.messages('prices')).toEqual([]);
   expect(await cluster.deadLetters('workers')).toEqual([]);
   await expect(cluster.messages('price')).rejects.toThrow('Cannot find topic "price"');
   await expect(cluster.loseAnswer({ topic: 'price' })).rejects.toThrow('Cannot find topic');
+  for (const slip of ['prices', { topics: 'prices' }]) {
+    await expect(cluster.loseAnswer(slip as object)).rejects.toThrow('expected { topic }');
+  }
+  expect(await cluster.deadLetters('named')).toEqual([]);
   await expect(cluster.deadLetters('worker')).rejects.toThrow('no group "worker"');
   for (const wrong of [-1, Number.NaN, Date.now(), '10', '1d', '']) {
     await expect(cluster.advance(wrong)).rejects.toThrow('Cannot advance by');
@@ -81,7 +128,10 @@ test("a real cluster's manifests fit, and wrong calls are refused", async () => 
 
 test.each([
   [{ topic: ['a'] }, 'there is no option "topic"'],
-  [{ topics: 'orders' }, 'topics is a string'],
+  [{ topics: 'orders' }, "topics is 'orders', expected a list of names"],
+  [{ topics: new Set(['a']) }, 'topics is Set'],
+  [{ topics: { a: 'FIFO' } }, "topics.a is 'FIFO', expected an object"],
+  [{ groups: null }, 'groups is null'],
   [{ topics: { a: { messageType: 'Fifo' } } }, /topics\.a.*messageType.*FIFO/],
   [{ broker: { listenPort: 10_911 } }, 'listenPort of its broker cannot be changed'],
   [{ broker: { enablePropertyFiltr: true } }, 'enablePropertyFiltr'],

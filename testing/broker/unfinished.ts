@@ -14,7 +14,7 @@ import {
   type WireFields,
 } from '../../protocol/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
-import type { RequestName } from './client-times.ts';
+import { type RequestName, SENDS } from './client-times.ts';
 import type { Progress } from './progress.ts';
 
 /** One for each connection. */
@@ -45,6 +45,10 @@ export class Unfinished {
   readonly #all = new Set<Work>();
   /** When each group has last finished something. Emptied whenever no work is left. */
   readonly #finishedMs = new Map<string | undefined, number>();
+  /** The groups that have asked for a message before it was sent. They receive in a loop. */
+  readonly #looping = new Set<string | undefined>();
+  /** The pops that have come since the last send. */
+  #newPops = new WeakSet<WireFields>();
   #onFinish: ((work: Work) => void) | undefined;
 
   constructor(clock: Pick<Clock, 'monotonicMs'>, waitMs: number) {
@@ -77,6 +81,7 @@ export class Unfinished {
     const group = fields['consumerGroup'];
     const isPull = 'commitOffset' in fields && group !== TOOLS_GROUP;
     if (!isPull && !isPop(fields)) return;
+    if (!isPull && !this.#newPops.has(fields)) this.#looping.add(group);
     this.#dropOld();
     const isOfProxy = fields['bornTime'] === '0';
     const common = { client, group, isOfProxy, sinceMs: this.#clock.monotonicMs() };
@@ -94,7 +99,9 @@ export class Unfinished {
   }
 
   onRequest({ fields, name }: Request, body: Buffer): void {
-    if (name === 'END_TRANSACTION') this.#finish(({ kind }) => kind === 'check', 1);
+    if (name in SENDS) this.#newPops = new WeakSet();
+    else if (isPop(fields)) this.#newPops.add(fields);
+    else if (name === 'END_TRANSACTION') this.#finish(({ kind }) => kind === 'check', 1);
     else if (name === 'CONSUMER_SEND_MSG_BACK') this.#finishSentBack(fields);
     else if (name === 'BATCH_ACK_MESSAGE') this.#finishBatch(body);
     else if ('commitOffset' in fields) this.onProgress(fields);
@@ -118,12 +125,15 @@ export class Unfinished {
 
   /**
    * Forgets what the test has received by its own call, so that it can let the invisible time pass at
-   * once. Such a message came through the proxy, and its group is not asking for more.
+   * once. Such a message came through the proxy, and its group neither loops nor is asking for more.
    */
   forgetReceived(open: readonly Request[]): void {
     const pops = open.filter(({ fields }) => isPop(fields));
     const asking = new Set(pops.map(({ fields }) => fields['consumerGroup']));
-    this.#finish(({ group, isOfProxy = false }) => isOfProxy && !asking.has(group));
+    this.#finish(
+      ({ group, isOfProxy = false }) =>
+        isOfProxy && !asking.has(group) && !this.#looping.has(group),
+    );
   }
 
   #finishSentBack(fields: WireFields): void {

@@ -31,7 +31,7 @@ beforeAll(async () => {
       quick: {},
       popped: {},
       http: {},
-      pushed: {},
+      worked: {},
       places: {},
       mixed: { messageType: 'Delay' },
       faked: { messageType: 'Delay' },
@@ -41,7 +41,6 @@ beforeAll(async () => {
       paid: { messageType: 'Transaction' },
       brief: { retentionHours: 1 },
     },
-    groups: { pushed: { retry: { maxTimes: 2 } } },
   });
   ({ nameServers } = cluster);
   producer = Producer.start({ nameServers });
@@ -162,6 +161,20 @@ test('the invisible time of an HTTP consumer passes', async () => {
   expect(await receive('http', 'web')).toEqual(['work']);
 });
 
+test('the clock waits for a worker that receives by HTTP, and is in the middle of a message', async () => {
+  const polled = post('worked/groups/worker/receive?invisibleMs=30000');
+  // The poll must be at the broker before the send.
+  await sleep(500);
+  await cluster.advance(0);
+  await post('worked/messages', 'job');
+  const receiptHandles = (await polled).messages.map(({ receiptHandle }) => receiptHandle);
+  const advanced = cluster.advance('1m');
+  await sleep(500);
+  await post('worked/groups/worker/ack', JSON.stringify({ receiptHandles }));
+  await advanced;
+  expect([receiptHandles.length, await receive('worked', 'worker')]).toEqual([1, []]);
+});
+
 test('a long poll outlives the skip, and gets the ordered message whose lock has ended', async () => {
   await post('keyed/messages?messageGroup=a', 'first');
   expect(await receive('keyed', 'ordered')).toEqual(['first']);
@@ -235,9 +248,19 @@ test("a gRPC client's delivery time counts from its own clock, and its handles e
 });
 
 test('the clock waits for a gRPC consumer that has started, and does not receive yet', async () => {
+  await using own = await startTestCluster({
+    topics: ['pushed'],
+    groups: { pushed: { retry: { maxTimes: 2 } } },
+    // The consumer's shutdown waits for its long poll.
+    proxy: {
+      grpcClientConsumerMinLongPollingTimeoutMillis: 1000,
+      grpcClientConsumerMaxLongPollingTimeoutMillis: 1000,
+    },
+  });
+  await using sender = Producer.start({ nameServers: own.nameServers });
   const attempts: unknown[] = [];
   const consumer = new grpc.PushConsumer({
-    endpoints: cluster.endpoints,
+    endpoints: own.endpoints,
     namespace: '',
     logger: { ...log, debug: () => undefined },
     consumerGroup: 'pushed',
@@ -252,10 +275,10 @@ test('the clock waits for a gRPC consumer that has started, and does not receive
   await consumer.startup();
   await using running = new AsyncDisposableStack();
   running.defer(() => consumer.shutdown());
-  await producer.send({ topic: 'pushed', body: 'bad' });
-  await cluster.advance('1h');
+  await sender.send({ topic: 'pushed', body: 'bad' });
+  await own.advance('1h');
   expect(attempts).toEqual([1, 2, 3]);
-  expect(bodiesOf(await cluster.deadLetters('pushed'))).toEqual(['bad']);
+  expect(bodiesOf(await own.deadLetters('pushed'))).toEqual(['bad']);
 });
 
 test('an open transaction is checked', async () => {

@@ -132,6 +132,20 @@ test.each([{ runningSendsMax: 8 }, { runningBytesMax: 8000 }])(
     }),
 );
 
+test('the sends that wait behind one of their key all leave as soon as its broker is back', () =>
+  withTopic({ brokers: 2 }, async ({ brokers, cluster, pass, producer }) => {
+    const sendAll = (length: number) =>
+      range(length).map((index) => producer.send({ ...message, messageGroup: `k${index % 6}` }));
+    await Promise.all(sendAll(6));
+    await brokers[0].stop();
+    // These take the broker out of the producer's route.
+    await Promise.allSettled(sendAll(6));
+    const outcomes = Promise.allSettled(sendAll(600));
+    await pass(500);
+    await cluster.heal();
+    expect((await outcomes).filter(({ status }) => status === 'rejected')).toHaveLength(0);
+  }));
+
 test('a waiting send that is aborted or wrong fails alone', () =>
   withTopic(SMALL, async ({ producer, stored }) => {
     const stop = new AbortController();

@@ -249,7 +249,7 @@ export class Sender {
 
   async #try(attempt: Attempt): Promise<SendResult> {
     const { options, payload } = attempt;
-    const route = await this.#destinations.find(payload.topic);
+    let route = await this.#destinations.find(payload.topic);
     attempt.route = route;
     options.signal?.throwIfAborted();
     if (!this.#mayBeByKey(payload, options)) return this.#tryAt(attempt, route, options.queue);
@@ -264,6 +264,9 @@ export class Sender {
         return this.#tryAt(attempt, route, queue ?? options.queue);
       }
       await turn.changed();
+      // With its old route, each waiting send would fail once, and pause the ones behind it.
+      route = this.#session.routes.peek(payload.topic) ?? route;
+      attempt.route = route;
     }
   }
 

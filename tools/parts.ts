@@ -180,7 +180,7 @@ export const inside: Readonly<Record<string, Layering>> = {
       clients: ['checks'],
       clusters: ['host.ts', 'simulation.ts', 'faults', 'checks', 'clients'],
       fleet: ['host.ts', 'simulation.ts', 'clusters'],
-      'cluster-life': ['core', 'seeds.ts', 'clusters', 'checks'],
+      'cluster-life': ['core', 'host.ts', 'seeds.ts', 'clusters', 'checks'],
       life: [
         'core',
         'seeds.ts',

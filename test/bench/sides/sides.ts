@@ -2,6 +2,7 @@
  * The brokers to compare. Each is started as its users start it, with its own folder and its own
  * loopback addresses. No process is pinned to a core: servers and load share the machine.
  */
+import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { ready } from '../../processes/broker-process.ts';
 import {
@@ -39,7 +40,7 @@ export const sides = {
   before: rocketmq({
     family: 'gantry',
     net: 15,
-    findClient: () => `${requireBefore()}/bench/sides/our-client.ts`,
+    findClient: findClientBefore,
     startNameServer,
     startBroker: (place) => startBroker({ ...place, checkout: requireBefore() }),
     startProxy: (place) => startProxy({ ...place, checkout: requireBefore() }),
@@ -78,4 +79,10 @@ async function startJavaProxy({ address, folder, nameServers }: ProxyPlace): Pro
     throw error;
   });
   return proxy;
+}
+
+/** Releases up to 0.3.0 have the benchmark at their root. */
+function findClientBefore(): string {
+  const folder = existsSync(`${requireBefore()}/test/bench`) ? 'test/bench' : 'bench';
+  return `${requireBefore()}/${folder}/sides/our-client.ts`;
 }

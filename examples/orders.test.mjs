@@ -25,7 +25,7 @@ function startShop({ nameServers, producer, charge }) {
 
 const bodies = (messages) => messages.map(({ body }) => body.toString());
 
-test('a failed charge is tried again, and only a paid order gets a review', async () => {
+await test('a failed charge is tried again, and only a paid order gets a review', async () => {
   await using cluster = await startTestCluster({
     topics: { orders: {}, reviews: { messageType: 'Delay' } },
   });

@@ -205,7 +205,11 @@ test('a receive finds a message on any broker group, also while another is down'
   run({ brokers: 3 }, async (cluster, api) => {
     const other = await cluster.connectHttp();
     for (let count = 0; count < 12; count++) {
-      if (count === 6) cluster.brokers[0]?.kill();
+      if (count === 6) {
+        cluster.brokers[0]?.kill();
+        // A send that leaves before the proxy has noticed would wait for that group.
+        await cluster.sleep(100);
+      }
       const query = { messageId: `m${count}` };
       if (count % 2 === 0) await other.call('send', { query, body: 'a' });
       else void cluster.sleep(1500).then(() => other.call('send', { query, body: 'a' }));

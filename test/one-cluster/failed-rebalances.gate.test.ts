@@ -12,7 +12,7 @@ test.each(seeds({ quick: 2, gate: 6, search: 40 }))(
     const live = async (it: OneCluster): Promise<void> => {
       const { nameServers, runtime } = it.access;
       await admin.createTopic(it.connection, 'orders', ONE_QUEUE);
-      await it.cluster.cut?.(it.cluster.findMaster('b')?.name ?? '', CLIENTS);
+      it.cluster.cut(it.cluster.findMaster('b')?.name ?? '', CLIENTS);
       const options = { nameServers, group: 'billing', subscriptions: { orders: '*' } };
       await using consumer = await Consumer.start(runtime, options);
       await it.sleep(2000);

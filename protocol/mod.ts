@@ -155,6 +155,7 @@ export {
 export { endsWithSeal, RecordSeal, SEAL_BYTES, sealStartOf } from './messages/record-seal.ts';
 export { decodeLastKey, encodeLastKey, INDEX_TYPE } from './messages/search-key.ts';
 export {
+  bornMsOfRepeat,
   LARGE_PULL_FACTOR,
   PERMISSION,
   PULL_FLAG,

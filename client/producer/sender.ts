@@ -17,6 +17,7 @@ import { type CallOptions, isStoredUnsafely } from '../../network/remoting/mod.t
 import {
   ANY_QUEUE_FIELD,
   AUTO_CREATE_TOPIC,
+  bornMsOfRepeat,
   brokerRequests,
   FOLLOWER_FIELD,
   IN_DOUBT_FIELD,
@@ -174,7 +175,7 @@ export class Sender {
     try {
       for (;;) {
         signal?.throwIfAborted();
-        const bornMs = doubt?.bornMs ?? this.#session.runtime.clock.wallMs();
+        const bornMs = bornMsOf(payload, doubt) ?? this.#session.runtime.clock.wallMs();
         const attempt: Attempt = { payload, options, retries, tried, pin, doubt, bornMs };
         try {
           return await abortable(this.#try(attempt), signal);
@@ -383,6 +384,11 @@ function choiceFieldsOf({ byKey, options, payload, pin }: Attempt): WireFields |
   }
   const fields = { [KEY_HASH_FIELD]: String(keyHashOf(byKey.key)) };
   return pin.turn?.isFollower === true ? { ...fields, [FOLLOWER_FIELD]: 'true' } : fields;
+}
+
+/** Undefined for a first try. */
+function bornMsOf({ sysFlag }: SendPayload, doubt: Doubt | undefined): number | undefined {
+  return doubt && bornMsOfRepeat(doubt.bornMs, sysFlag, 1);
 }
 
 function findDoubt({ bornMs, payload, sentTo: queue }: Attempt, cause: unknown): Doubt | undefined {

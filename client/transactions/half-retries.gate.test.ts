@@ -1,6 +1,7 @@
 /** Tests what happens when a half message is not stored as it should be. */
 
 import { expect, test } from 'vitest';
+import { decodeRecord } from '../../protocol/mod.ts';
 import { HASTY_FLUSH, withTopic } from '../../test/fakes/client/topic-t.ts';
 import { withClientWorld } from '../../test/fakes/client-world.ts';
 import { Reader } from '../consumer/reader.ts';
@@ -30,7 +31,14 @@ test('a half message that is sent again is delivered once', () =>
     runtime.clock.after(2200, () => network.heal());
     expect((await producer.send(message, () => 'commit')).isConfirmed).toBe(true);
     const store = cluster.masterBroker.store;
-    expect(store.topic('RMQ_SYS_TRANS_HALF_TOPIC').queue(0).nextOffset).toBe(2);
+    const halves = store.topic('RMQ_SYS_TRANS_HALF_TOPIC').queue(0);
+    expect(halves.nextOffset).toBe(2);
+    // By the born times, the broker knows a first try that arrives after the commit.
+    const [firstMs = 0, secondMs] = [0, 1].map((offset) => {
+      const record = store.findRecord(halves.logOffsetOf(offset));
+      return record && Number(decodeRecord(record).bornTimestamp);
+    });
+    expect(secondMs).toBeGreaterThan(firstMs);
     let count = 0;
     const reading = { topic: 'orders', startFrom: 'first', onMessage: () => count++ } as const;
     await using _reader = await Reader.start(runtime, { ...asAdmin, ...reading });

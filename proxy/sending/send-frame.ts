@@ -3,6 +3,7 @@
 import type { ClientConnection } from '../../network/remoting/mod.ts';
 import {
   ACCESS_KEY,
+  bornMsOfRepeat,
   brokerRequests,
   encodeCommand,
   JAVA,
@@ -24,8 +25,8 @@ import type { Queue } from '../cluster/topic.ts';
 import type { OutgoingMessage } from './outgoing-message.ts';
 
 export interface SendTarget extends Queue {
-  /** Whether an earlier try may have stored the message in this queue. */
-  readonly isRepeat?: boolean;
+  /** The number of earlier tries that may have stored the message in this queue. */
+  readonly repeats?: number;
 }
 
 /** Positions in the frame. */
@@ -64,11 +65,12 @@ const views = new ViewCache();
 
 export function writeSend(
   outbox: Pick<ClientConnection, 'reserve' | 'output' | 'outputEnd' | 'lend' | 'credentials'>,
-  { topic, sysFlag, bornMs, properties, body }: OutgoingMessage,
-  { isRepeat, keyHash, queueId }: SendTarget,
+  { topic, sysFlag, bornMs: firstBornMs, properties, body }: OutgoingMessage,
+  { keyHash, queueId, repeats = 0 }: SendTarget,
   opaque: number,
   clientFields: CallContext['clientFields'],
 ): void {
+  const bornMs = bornMsOfRepeat(firstBornMs, sysFlag, repeats);
   const { credentials } = outbox;
   const copiedBytes = body.length > COPIED_BYTES_MAX ? 0 : body.length;
   const start = outbox.reserve(
@@ -86,7 +88,7 @@ export function writeSend(
   at = putNumber(view, at, KEY.sysFlag, sysFlag);
   at = putNumber(view, at, KEY.bornTimestamp, bornMs);
   if (keyHash !== undefined) at = putNumber(view, at, KEY_HASH, keyHash);
-  if (isRepeat === true) at = putNumber(view, at, REPEAT, 1);
+  if (repeats > 0) at = putNumber(view, at, REPEAT, 1);
   at = endField(view, at, KEY.properties, putText(output, at + FIELD_PREFIX_BYTES, properties));
   if (credentials !== undefined) {
     const { accessKey, secretKey } = credentials;
@@ -95,7 +97,7 @@ export function writeSend(
       ...FIXED_FIELDS,
       ...numbers,
       ...(keyHash !== undefined && { [KEY_HASH_FIELD]: `${keyHash}` }),
-      ...(isRepeat === true && { [REPEAT_FIELD]: '1' }),
+      ...(repeats > 0 && { [REPEAT_FIELD]: '1' }),
       ...clientFields,
       b: topic,
       i: properties,

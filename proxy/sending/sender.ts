@@ -225,7 +225,9 @@ function findRepeatTarget(
 ) {
   // A broker refuses a key only after it has looked for the message.
   if (isKeyRefusal(error)) return undefined;
-  return sentTo === undefined || isNotStored(error) ? earlier : { ...sentTo, isRepeat: true };
+  return sentTo === undefined || isNotStored(error)
+    ? earlier
+    : { ...sentTo, repeats: (earlier?.repeats ?? 0) + 1 };
 }
 
 function isStaleRoute(queue: Queue | undefined, error: unknown): boolean {

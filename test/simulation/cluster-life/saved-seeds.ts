@@ -13,4 +13,5 @@ export const savedSeeds: Readonly<Record<number, string>> = {
   17403: 'a move began during a read from the start, which ended with old values',
   18023: 'a consumer reached an added broker group before the settings of its group did',
   19610: 'a slave refused a new user once, and our consumer took no queues for 20 s',
+  23008: 'two tries of a half message had one born time, so the late one was delivered too',
 };

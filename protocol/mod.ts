@@ -155,7 +155,6 @@ export {
 export { endsWithSeal, RecordSeal, SEAL_BYTES, sealStartOf } from './messages/record-seal.ts';
 export { decodeLastKey, encodeLastKey, INDEX_TYPE } from './messages/search-key.ts';
 export {
-  bornMsOfRepeat,
   LARGE_PULL_FACTOR,
   PERMISSION,
   PULL_FLAG,

@@ -17,7 +17,6 @@ import { type CallOptions, isStoredUnsafely } from '../../network/remoting/mod.t
 import {
   ANY_QUEUE_FIELD,
   AUTO_CREATE_TOPIC,
-  bornMsOfRepeat,
   brokerRequests,
   FOLLOWER_FIELD,
   IN_DOUBT_FIELD,
@@ -27,6 +26,7 @@ import {
   QUEUE_OFFSETS_FIELD,
   REPEAT_FIELD,
   type ResponseHeader,
+  SYS_FLAG,
   type WireFields,
 } from '../../protocol/mod.ts';
 import { type Clock, NetworkError, sleep, startTimeout } from '../../runtime/mod.ts';
@@ -386,9 +386,13 @@ function choiceFieldsOf({ byKey, options, payload, pin }: Attempt): WireFields |
   return pin.turn?.isFollower === true ? { ...fields, [FOLLOWER_FIELD]: 'true' } : fields;
 }
 
-/** Undefined for a first try. */
+/**
+ * Undefined for a first try. The tries of a send have one born time, by which a broker knows them. But
+ * each try of a half message is stored, and is born later. So the broker can end one that follows the commit.
+ */
 function bornMsOf({ sysFlag }: SendPayload, doubt: Doubt | undefined): number | undefined {
-  return doubt && bornMsOfRepeat(doubt.bornMs, sysFlag, 1);
+  const isHalf = (sysFlag & SYS_FLAG.transactionMask) !== 0;
+  return doubt && doubt.bornMs + (isHalf ? 1 : 0);
 }
 
 function findDoubt({ bornMs, payload, sentTo: queue }: Attempt, cause: unknown): Doubt | undefined {

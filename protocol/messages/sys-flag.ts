@@ -40,11 +40,3 @@ export const PERMISSION = { inherit: 1, write: 2, read: 4, priority: 8 } as cons
 
 /** The bit in a topic's `topicSysFlag` which says that a client in unit mode has subscribed. */
 export const UNIT_SUBSCRIPTION = 2;
-
-/**
- * The tries of a send have one born time, by which a broker knows them. But each try of a half message is
- * stored, and is born later than the one before. So the broker can end a try that arrives after the commit.
- */
-export function bornMsOfRepeat(bornMs: number, sysFlag: number, repeats: number): number {
-  return (sysFlag & SYS_FLAG.transactionMask) === 0 ? bornMs : bornMs + repeats;
-}

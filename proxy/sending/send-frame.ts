@@ -3,7 +3,6 @@
 import type { ClientConnection } from '../../network/remoting/mod.ts';
 import {
   ACCESS_KEY,
-  bornMsOfRepeat,
   brokerRequests,
   encodeCommand,
   JAVA,
@@ -25,8 +24,8 @@ import type { Queue } from '../cluster/topic.ts';
 import type { OutgoingMessage } from './outgoing-message.ts';
 
 export interface SendTarget extends Queue {
-  /** The number of earlier tries that may have stored the message in this queue. */
-  readonly repeats?: number;
+  /** Whether an earlier try may have stored the message in this queue. */
+  readonly isRepeat?: boolean;
 }
 
 /** Positions in the frame. */
@@ -65,12 +64,11 @@ const views = new ViewCache();
 
 export function writeSend(
   outbox: Pick<ClientConnection, 'reserve' | 'output' | 'outputEnd' | 'lend' | 'credentials'>,
-  { topic, sysFlag, bornMs: firstBornMs, properties, body }: OutgoingMessage,
-  { keyHash, queueId, repeats = 0 }: SendTarget,
+  { topic, sysFlag, bornMs, properties, body }: OutgoingMessage,
+  { isRepeat, keyHash, queueId }: SendTarget,
   opaque: number,
   clientFields: CallContext['clientFields'],
 ): void {
-  const bornMs = bornMsOfRepeat(firstBornMs, sysFlag, repeats);
   const { credentials } = outbox;
   const copiedBytes = body.length > COPIED_BYTES_MAX ? 0 : body.length;
   const start = outbox.reserve(
@@ -88,7 +86,7 @@ export function writeSend(
   at = putNumber(view, at, KEY.sysFlag, sysFlag);
   at = putNumber(view, at, KEY.bornTimestamp, bornMs);
   if (keyHash !== undefined) at = putNumber(view, at, KEY_HASH, keyHash);
-  if (repeats > 0) at = putNumber(view, at, REPEAT, 1);
+  if (isRepeat === true) at = putNumber(view, at, REPEAT, 1);
   at = endField(view, at, KEY.properties, putText(output, at + FIELD_PREFIX_BYTES, properties));
   if (credentials !== undefined) {
     const { accessKey, secretKey } = credentials;
@@ -97,7 +95,7 @@ export function writeSend(
       ...FIXED_FIELDS,
       ...numbers,
       ...(keyHash !== undefined && { [KEY_HASH_FIELD]: `${keyHash}` }),
-      ...(repeats > 0 && { [REPEAT_FIELD]: '1' }),
+      ...(isRepeat === true && { [REPEAT_FIELD]: '1' }),
       ...clientFields,
       b: topic,
       i: properties,

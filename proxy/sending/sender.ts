@@ -225,9 +225,7 @@ function findRepeatTarget(
 ) {
   // A broker refuses a key only after it has looked for the message.
   if (isKeyRefusal(error)) return undefined;
-  return sentTo === undefined || isNotStored(error)
-    ? earlier
-    : { ...sentTo, repeats: (earlier?.repeats ?? 0) + 1 };
+  return sentTo === undefined || isNotStored(error) ? earlier : { ...sentTo, isRepeat: true };
 }
 
 function isStaleRoute(queue: Queue | undefined, error: unknown): boolean {

@@ -1,6 +1,6 @@
-/** Compresses in Node's thread pool. */
+/** Compresses and decompresses in Node's thread pool. */
 import { Semaphore } from '../limits/concurrency.ts';
-import type { Compress } from '../runtime.ts';
+import type { Compress, Decompress } from '../runtime.ts';
 
 /** The pool has four threads, which also look up hosts and read files. */
 const turns = new Semaphore(2);
@@ -18,5 +18,17 @@ export const compressInPool: Compress = (bytes, { format, level }) =>
         error ? reject(error) : resolve(result);
       if (format === 'zlib') deflate(bytes, { chunkSize, level }, done);
       else zstdCompress(bytes, { chunkSize, params, pledgedSrcSize: bytes.length }, done);
+    });
+  });
+
+export const decompressInPool: Decompress = (bytes, { format, bytesMax }) =>
+  turns.run(() => {
+    const { unzip, zstdDecompress } = process.getBuiltinModule('node:zlib');
+    const options = { chunkSize: PIECE_BYTES_MAX, maxOutputLength: bytesMax };
+    return new Promise((resolve, reject) => {
+      const done = (error: Error | null, result: Buffer): void =>
+        error ? reject(error) : resolve(result);
+      if (format === 'zlib') unzip(bytes, options, done);
+      else zstdDecompress(bytes, options, done);
     });
   });
